@@ -394,12 +394,9 @@ void expect_rule_edits(const Plan& plan, bool is_certain, Seen& seen) {
     RuleSet& second = edit->family == kIp6Family ? space.rules6 : space.bridge_rules;
     for (const RuleEdit& one : edit->edits) apply_edit(one, edit->family == kIpFamily ? space.rules : second);
   }
-  for (const auto& [name, rules] : plan.task_rules) {
-    SeenNetns& space = seen.spaces[name];
-    if (!is_certain || space.rules_generation == 0) continue;
-    space.rules = {};
-    space.task_rules = rules;
-  }
+  for (const auto& [name, table] : plan.ip_tables)
+    if (SeenNetns& space = seen.spaces[name]; is_certain && space.rules_generation != 0)
+      static_cast<IpTable&>(space) = table;
 }
 
 Result<Seen> read_again(KernelHandles& handles, const WantedNetwork& wanted, const Memory& memory, Seen before,

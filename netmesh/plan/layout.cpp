@@ -84,6 +84,7 @@ class LayingOut {
   static std::vector<Backend> serving_backends(const TaskGroup* group, std::uint16_t port) {
     std::vector<Backend> out;
     if (group == nullptr) return out;
+    out.reserve(group->tasks.size());
     for (const OverlayTask& task : group->tasks)
       if (task.serves) out.push_back({task.address, port});
     return out;
@@ -241,10 +242,13 @@ class LayingOut {
     space.routes.insert({{}, facts_.subnet.gateway(), kIngressLink, kWayBackTable});
     space.routes.insert({{}, kAnyRouter, kOverlayBridge, kOtherNodesTable, true});
     space.mark_rules = {{100, kByThisNodeMark, false, kWayBackTable}, {101, 0, true, kOtherNodesTable}};
-    BackendsByPort ports;
-    if (facts_.balancer == Balancer::nftables)
-      for (const auto& [port, group] : ingress_ports_) ports[port] = serving_backends(group, port.number);
-    space.rules = ingress_rules(ports, others, facts_.balancer);
+    space.rules = ingress_rules(others, facts_.balancer);
+    if (facts_.balancer == Balancer::nftables) {
+      const auto ports = std::make_shared<BackendsByPort>();
+      for (const auto& [port, group] : ingress_ports_)
+        ports->emplace_hint(ports->end(), port, serving_backends(group, port.number));
+      space.ingress_ports = ports;
+    }
     if (facts_.uses_zones) separate_entry_nodes(space.rules, facts_.balancer);
     space.bridge_rules = ingress_frame_rules(others);
     if (facts_.balancer == Balancer::ipvs) add_services(space);

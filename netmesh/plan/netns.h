@@ -16,6 +16,7 @@
 
 #include "netmesh/plan/balancer.h"
 #include "netmesh/plan/esp_keys.h"
+#include "netmesh/plan/ip_table.h"
 #include "netmesh/plan/ipv4.h"
 #include "netmesh/plan/rules/rules.h"
 
@@ -96,14 +97,10 @@ struct Leg {
 };
 
 struct OverlayPeers;
-struct SandboxRules;
 
-struct Tables {
-  RuleSet rules;         // table ip skein
+struct Tables : IpTable {
   RuleSet rules6;        // table ip6 skein
   RuleSet bridge_rules;  // table bridge skein
-  // If set, a task's table ip skein is sandbox_rules() of this, and `rules` is empty.
-  std::shared_ptr<const SandboxRules> task_rules;
 };
 
 template <class LinkType>

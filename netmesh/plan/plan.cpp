@@ -8,6 +8,7 @@
 #include "netmesh/plan/network_index.h"
 #include "netmesh/plan/planned_spaces.h"
 #include "netmesh/plan/rules/expressions.h"
+#include "netmesh/plan/rules/node_rules.h"
 #include "netmesh/plan/rules/overlay_rules.h"
 #include "netmesh/plan/taken_ports.h"
 
@@ -76,18 +77,6 @@ std::set<PortKey> udp_ports(const RuleSet& rules) {
     }
   }
   return ports;
-}
-
-bool is_published(const RuleSet& rules, const PortKey& port) {
-  const auto published = rules.elements.find("published");
-  return published != rules.elements.end() && published->second.contains(nft_json::key_of(port));
-}
-
-std::vector<RuleEdit> ip_edits(const Tables& want, const Tables& have, Balancer balancer) {
-  if (want.task_rules && have.task_rules) return sandbox_edits(*want.task_rules, *have.task_rules, balancer);
-  if (want.task_rules) return rule_edits(sandbox_rules(*want.task_rules, balancer), have.rules);
-  if (have.task_rules) return rule_edits(want.rules, sandbox_rules(*have.task_rules, balancer));
-  return rule_edits(want.rules, have.rules);
 }
 
 class Planning {
@@ -339,7 +328,7 @@ class Planning {
     const SeenNetns& have = have_[name];
     if (auto edits = ip_edits(want, have, ground_.balancer); !edits.empty())
       add(EditRules{name, kIpFamily, std::move(edits)});
-    if (want.task_rules || have.task_rules) plan_.task_rules[name] = want.task_rules;
+    if (!want.has_only_rules() || !have.has_only_rules()) plan_.ip_tables[name] = want;
     edit(name, kIp6Family, want.rules6, have.rules6);
     if (name != kNodeSpace) edit(name, kBridgeFamily, want.bridge_rules, have.bridge_rules);
     if (want.services != have.services) add(service_edits(name, want.services, have.services));
@@ -353,16 +342,9 @@ class Planning {
   }
 
   void published_ports() {
-    const auto elements = [](const RuleSet& rules, const char* set) {
-      const auto found = rules.elements.find(set);
-      return found == rules.elements.end() ? std::map<std::string, std::string>{} : found->second;
-    };
     const RuleSet& want = layout_.spaces.at(kNodeSpace).rules;
-    const auto published = elements(want, "published");
-    const auto refused = elements(want, "refused");
     for (const PortKey& port : seen_.listening) {
-      const std::string key = nft_json::key_of(port);
-      if (!has_ipv4(port) || (!published.contains(key) && !refused.contains(key)) || is_beside(port)) continue;
+      if (!has_ipv4(port) || !has_port_number(want, port) || is_beside(port)) continue;
       plan_.problems.push_back(fmt::format(
           "published port {}: a process of this node also listens on it, but gets no connections", text(port)));
     }
@@ -378,11 +360,11 @@ class Planning {
       const auto now = want.chains.find(port_chain(port)), before = have.chains.find(port_chain(port));
       if (now == want.chains.end()) continue;  // a task that is stopping keeps its clients
       const bool is_in_mesh = layout_.mesh_ports.contains(port);
-      const bool is_new = !is_published(have, port);
+      const bool is_new = !have_[kNodeSpace].publishes(port);
       if (is_new || before == have.chains.end() || before->second != now->second) {
         add(ForgetFlowsTo{kNodeSpace, port, is_in_mesh ? Ipv4{} : entry});
         if (is_in_mesh) add(ForgetFlowsTo{ingress, port});
-      } else if (is_in_mesh && ground_.balancer == Balancer::nftables && !is_published(have_[ingress].rules, port)) {
+      } else if (is_in_mesh && ground_.balancer == Balancer::nftables && !have_[ingress].publishes(port)) {
         add(ForgetFlowsTo{ingress, port});
       }
     }

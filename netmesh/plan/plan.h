@@ -24,14 +24,14 @@ namespace skein::mesh {
 
 struct Plan {
   std::vector<Step> steps;
-  std::vector<std::string> problems;                        // what no step can make true, and why
-  Memory memory;                                            // what each wanted task has
-  std::map<std::string, std::vector<std::string>> missing;  // task -> networks it is not on yet
-  std::map<TaskId, std::string> refused;                    // why a task cannot have what it asks for
-  std::vector<Leg> legs;                                    // all that are wanted
-  BackendsByPort relayed;                                   // published ports by IPv6, which no step serves
-  std::map<std::string, std::shared_ptr<const SandboxRules>> task_rules;  // by space, after the steps
-  std::map<std::string, std::shared_ptr<const OverlayPeers>> peers;       // likewise, unless `seen` has the same
+  std::vector<std::string> problems;                                 // what no step can make true, and why
+  Memory memory;                                                     // what each wanted task has
+  std::map<std::string, std::vector<std::string>> missing;           // task -> networks it is not on yet
+  std::map<TaskId, std::string> refused;                             // why a task cannot have what it asks for
+  std::vector<Leg> legs;                                             // all that are wanted
+  BackendsByPort relayed;                                            // published ports by IPv6, which no step serves
+  std::map<std::string, IpTable> ip_tables;                          // by space, after the steps
+  std::map<std::string, std::shared_ptr<const OverlayPeers>> peers;  // likewise, unless `seen` has the same
 };
 
 // REQUIRES: subnet is chosen (subnet_choice.h), and `index` is that of `wanted`.

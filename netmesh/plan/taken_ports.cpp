@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "netmesh/plan/names.h"
-#include "netmesh/plan/rules/expressions.h"
+#include "netmesh/plan/rules/node_rules.h"
 
 namespace skein::mesh {
 namespace {
@@ -18,13 +18,8 @@ void erase_number(const PortKey& key, std::set<PortKey>& ports) {
 
 std::set<PortKey> taken_ports(const Seen& seen) {
   std::set<PortKey> taken = seen.listening;
-  const auto& elements = seen.spaces.at(kNodeSpace).rules.elements;
-  for (const char* set : {"published", "refused"}) {
-    const auto ours = elements.find(set);
-    if (ours == elements.end()) continue;
-    for (const auto& [key, value] : ours->second)
-      if (const auto port = nft_json::port_in(key)) erase_number(*port, taken);
-  }
+  const RuleSet& ours = seen.spaces.at(kNodeSpace).rules;
+  std::erase_if(taken, [&ours](const PortKey& port) { return has_port_number(ours, port); });
   return taken;
 }
 

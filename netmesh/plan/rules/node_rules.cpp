@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "netmesh/plan/names.h"
 #include "netmesh/plan/rules/expressions.h"
@@ -119,6 +120,13 @@ void add_published_ports(RuleSet& rules, const BackendsByPort& ports) {
     }
     rules.chains[port_chain(port)].push_back(rule(condition, translation(targets)));
   }
+}
+
+bool has_port_number(const RuleSet& rules, const PortKey& port) {
+  return std::ranges::any_of(std::array{"published", "refused"}, [&rules, key = key_of(port)](const char* set) {
+    const auto elements = rules.elements.find(set);
+    return elements != rules.elements.end() && elements->second.contains(key);
+  });
 }
 
 RuleSet node_rules(const std::vector<BridgeNetwork>& bridges, const BackendsByPort& ports,

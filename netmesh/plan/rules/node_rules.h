@@ -9,15 +9,13 @@
 #include <string>
 #include <vector>
 
+#include "netmesh/plan/balancer.h"
 #include "netmesh/plan/bridge_networks.h"
 #include "netmesh/plan/ipv4.h"
 #include "netmesh/plan/memory.h"
 #include "netmesh/plan/rules/rules.h"
 
 namespace skein::mesh {
-
-// Published port -> where it leads, sorted; nowhere: connections are refused.
-using BackendsByPort = std::map<PortKey, std::vector<Backend>>;
 
 // Family ip: translation and filtering. `data_path`: the UDP ports of overlays, which tasks may not send to.
 RuleSet node_rules(const std::vector<BridgeNetwork>& bridges, const BackendsByPort& ports,
@@ -43,5 +41,6 @@ RuleSet isolation_rules();
 
 // The map, the set and a chain for each port, as rooms for published ports have them, too.
 void add_published_ports(RuleSet& rules, const BackendsByPort& ports);
+bool has_port_number(const RuleSet& rules, const PortKey& port);  // they translate or refuse it, on any address
 
 }  // namespace skein::mesh

@@ -191,7 +191,7 @@ RuleSet sandbox_rules6(const std::map<std::string, std::vector<std::string>>& vi
   return rules;
 }
 
-RuleSet ingress_rules(const BackendsByPort& ports, const std::vector<Ipv4>& nodes, Balancer balancer) {
+RuleSet ingress_rules(const std::vector<Ipv4>& nodes, Balancer balancer) {
   RuleSet rules;
   // A map, because versions of nftables differ in the byte order with which they copy bits of a frame into a mark.
   add_map(rules, "routers", "ether_addr", "mark");
@@ -207,7 +207,7 @@ RuleSet ingress_rules(const BackendsByPort& ports, const std::vector<Ipv4>& node
                              rule(is_original(), from_overlay, set(ct("mark"), sender)),
                              rule(is_reply(), restored_mark())};
   if (balancer == Balancer::nftables) {
-    add_published_ports(rules, ports);
+    add_published_ports(rules, {});
     rules.chains["prerouting"] = {rule(from_node, judged(port_fields(), "@published"))};
   }
   // The overlay's frames are shorter than the client's network may know.

@@ -45,8 +45,8 @@ RuleSet sandbox_rules(const SandboxRules& wanted, Balancer balancer);
 std::vector<RuleEdit> sandbox_edits(const SandboxRules& wanted, const SandboxRules& before, Balancer balancer);
 // Family ip6: virtual IPs only, balanced by nftables always. By IPv6 address; nothing at all if there are none.
 RuleSet sandbox_rules6(const std::map<std::string, std::vector<std::string>>& vips);
-// `nodes`: the others.
-RuleSet ingress_rules(const BackendsByPort& ports, const std::vector<Ipv4>& nodes, Balancer balancer);
+// `nodes`: the others. With nftables, the caller adds the ports by add_published_ports().
+RuleSet ingress_rules(const std::vector<Ipv4>& nodes, Balancer balancer);
 // Adds to those rules. Connections that enter at different nodes can have the same addresses and ports when they reach
 // the task's node. Each entry node gets a conntrack zone, and the kernel then gives the later connection another port.
 void separate_entry_nodes(RuleSet& rules, Balancer balancer);
