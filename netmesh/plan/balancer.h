@@ -23,9 +23,9 @@ struct VirtualService {
   auto operator<=>(const VirtualService&) const = default;
 };
 
-// Backend -> weight. 0: it keeps the connections it has and gets no new ones.
 // Published port -> where it leads, sorted; nowhere: connections are refused.
 using BackendsByPort = std::map<PortKey, std::vector<Backend>>;
+// Backend -> weight. 0: it keeps the connections it has and gets no new ones.
 using Weights = std::map<Backend, std::uint32_t>;
 using VirtualServices = std::map<VirtualService, Weights>;
 

@@ -18,7 +18,7 @@ struct IpTable {
   RuleSet rules;
   // If set, a task's table is sandbox_rules() of this, and `rules` is empty.
   std::shared_ptr<const SandboxRules> task_rules;
-  // If set, the ingress network's table also has add_published_ports() of these. None is for one address only.
+  // If set, the ingress network's table also has add_published_ports() of these. No key has an address.
   std::shared_ptr<const BackendsByPort> ingress_ports;
 
   bool has_only_rules() const { return !task_rules && !ingress_ports; }

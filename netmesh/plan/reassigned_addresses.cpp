@@ -16,7 +16,8 @@ void add_reassigned_addresses(const MeshTaskTable& before, const MeshTaskTable& 
   for (const auto& [old, task] : changed) {
     if (!old) continue;
     for (const TaskNetwork& network : old->unpack(unpacked).networks())
-      if (!network.addresses().empty()) by_network[network.network_id()].emplace(first_address(network), old->id());
+      if (const Ipv4 address = first_address(network); !address.none())
+        by_network[network.network_id()].emplace(address, old->id());
   }
   for (const auto& [old, task] : changed) {
     if (!task) continue;

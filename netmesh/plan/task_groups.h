@@ -74,7 +74,7 @@ struct TaskPlaces {
 class TaskGroups {
  public:
   void update(const MeshTaskTable& tasks, TaskPlaces places);
-  // Valid until the next update(). Groups are made here, so networks that the node is not on have none.
+  // Valid until the next update(). Groups are made here, so only for networks that are asked for.
   const NetworkTasks& on(const std::string& network_id);
   std::size_t size() const { return tasks_.size(); }
 

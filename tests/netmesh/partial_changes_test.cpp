@@ -65,6 +65,15 @@ class RandomSwarm {
     vip.set_addr(fmt::format("10.0.{}.20{}/24", vip.network_id(), id));
   }
 
+  void attach(int number, const std::string& network, MeshTask& task) {
+    TaskNetwork& attachment = *task.add_networks();
+    attachment.set_network_id(network);
+    const std::string last = value("address", number, 10);
+    attachment.add_addresses(fmt::format("10.0.{}.1{}/24", network, last));
+    if (flag("has IPv6", number)) attachment.add_addresses(fmt::format("fd0{}::1{}/64", network, last));
+    attachment.add_aliases("name" + value("alias", number, 8));
+  }
+
   void add_task(int number, NetworkState& state, WantedNetwork& wanted) {
     MeshTask task;
     task.set_id(std::to_string(number));
@@ -73,18 +82,15 @@ class RandomSwarm {
     task.set_node_id(value("node", number, kCount + 1));
     task.set_serving(flag("serves", number));
     task.add_names("name" + value("host name", number, 8));
-    TaskNetwork& attachment = *task.add_networks();
-    attachment.set_network_id(value("network", number));
-    const std::string last = value("address", number, 10);
-    attachment.add_addresses(fmt::format("10.0.{}.1{}/24", attachment.network_id(), last));
-    if (flag("has IPv6", number)) attachment.add_addresses(fmt::format("fd0{}::1{}/64", attachment.network_id(), last));
-    attachment.add_aliases("name" + value("alias", number, 8));
+    const std::string first = value("network", number), second = value("second network", number, 2 * kCount);
+    attach(number, first, task);
+    if (second != first) attach(number + 100, second, task);
     if (value("is announced", number) != "0") *state.add_tasks() = task;
     if (task.node_id() != wanted.node_id) return;
     WantedSandbox& sandbox = wanted.sandboxes.emplace_back();
     sandbox.task = TaskId{task.id()};
     sandbox.serving = flag("sandbox serves", number);
-    sandbox.networks = {attachment};
+    sandbox.networks.assign(task.networks().begin(), task.networks().end());
     if (task.service_id().empty()) sandbox.names = {task.name(), "name" + value("container's name", number, 8)};
   }
 
@@ -110,14 +116,16 @@ std::set<std::string> reachable_tasks(const WantedNetwork& wanted) {
   std::set<std::string> lines, taken;
   MeshTask task;
   for (const PackedMeshTask* packed : wanted.state->tasks().by_id()) {
-    const std::string& network = packed->unpack(task).networks(0).network_id();
-    if (std::ranges::count(wanted.state->networks(), network, &Network::id) == 0) continue;
-    if (!taken.insert(task.networks(0).addresses(0)).second) continue;
-    const auto here = std::ranges::find(wanted.sandboxes, TaskId{task.id()}, &WantedSandbox::task);
-    if (here != wanted.sandboxes.end())
-      lines.insert(task_line(network, task, own, true, task.serving() && here->serving));
-    else if (const std::string& home = nodes[task.node_id()]; !home.empty() && home != own)
-      lines.insert(task_line(network, task, home, false, task.serving()));
+    const auto here = std::ranges::find(wanted.sandboxes, TaskId{packed->unpack(task).id()}, &WantedSandbox::task);
+    for (const TaskNetwork& attachment : task.networks()) {
+      const std::string& network = attachment.network_id();
+      if (std::ranges::count(wanted.state->networks(), network, &Network::id) == 0) continue;
+      if (!taken.insert(attachment.addresses(0)).second) continue;
+      if (here != wanted.sandboxes.end())
+        lines.insert(task_line(network, task, own, true, task.serving() && here->serving));
+      else if (const std::string& home = nodes[task.node_id()]; !home.empty() && home != own)
+        lines.insert(task_line(network, task, home, false, task.serving()));
+    }
   }
   return lines;
 }

@@ -57,7 +57,7 @@ class MeshTaskTable {
   std::vector<ChangedMeshTask> changes_since(const MeshTaskTable& before) const;
 
  private:
-  static constexpr std::size_t kBuckets = 256;  // the root of the 65,000 addresses that an ingress network has
+  static constexpr std::size_t kBuckets = 256;  // the square root of the size of the default ingress network
   using Bucket = std::vector<MeshTaskPtr>;      // sorted by id
   static std::size_t bucket_of(std::string_view id);
   const Bucket& bucket(std::size_t number) const;

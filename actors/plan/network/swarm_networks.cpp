@@ -91,10 +91,11 @@ void SwarmNetworks::forget_all_but_kept(const NetworkChanges& changes) {
   std::set<std::string_view> kept;
   for (const TaskDigest& one : changes.kept()) kept.insert(one.network_id());
   const auto is_kept = [&kept](const TaskNetwork& network) { return kept.contains(network.network_id()); };
-  const MeshTaskTable all = tasks_;
+  const MeshTaskTable all = std::exchange(tasks_, {});
+  if (kept.empty()) return;
   MeshTask unpacked;
   for (const PackedMeshTask* task : all.by_id())
-    if (kept.empty() || std::ranges::none_of(task->unpack(unpacked).networks(), is_kept)) tasks_.erase(task->id());
+    if (std::ranges::any_of(task->unpack(unpacked).networks(), is_kept)) tasks_.put(all.find(task->id()));
 }
 
 void SwarmNetworks::take_lists(const NetworkChanges& changes) {

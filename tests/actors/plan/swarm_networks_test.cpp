@@ -31,7 +31,9 @@ class RandomNetworkChanges {
     auto changes = std::make_shared<NetworkChanges>();
     changes->set_index(++index_);
     changes->set_complete(pick(40) == 0);
-    if (changes->complete() && pick(4) > 0) changes->add_kept()->set_network_id(word(2));
+    for (unsigned left = changes->complete() ? pick(3) : 0; left > 0; --left)
+      changes->add_kept()->set_network_id(word(3));
+    changes->set_data_path_port(pick(10) == 0 ? 7789 : 0);
     for (unsigned left = pick(20); left > 0; --left) changes->add_tasks_gone(word(kTaskIds));
     for (unsigned left = pick(60), id = 0; left > 0; --left) add_task(id += 1 + pick(20), *changes->add_tasks());
     change_list(*changes->mutable_nodes(), *changes->mutable_nodes_gone());
@@ -49,12 +51,13 @@ class RandomNetworkChanges {
     if (pick(4) > 0) task.set_service_id(word(2));
     task.set_node_id("node" + word(2));
     task.set_serving(pick(2) == 0);
-    task.add_networks()->set_network_id(word(2));
+    for (unsigned left = pick(3); left > 0; --left) task.add_networks()->set_network_id(word(3));
   }
 
   template <class List>
   void change_list(List& told, google::protobuf::RepeatedPtrField<std::string>& gone) {
-    if (pick(6) == 0) told.Add()->set_id(word(12));
+    for (unsigned left = pick(6) == 0 ? pick(4) : 0, id = 0; left > 0; --left)
+      told.Add()->set_id(std::to_string(id += 1 + pick(5)));
     if (pick(12) == 0) *gone.Add() = word(12);
   }
 
@@ -129,6 +132,9 @@ TEST(SwarmNetworks, EncodesTheChangesFromAnyOtherValue) {
   for (int step = 0; step < kRandomNetworkSteps; ++step) {
     networks = networks.with(random.next());
     if (step % 3 == 0) continue;
+    if (networks.data_path_port() != written.data_path_port()) {
+      ASSERT_TRUE(read.ParseFromString((written = networks).encoded_state()));
+    }
     NetworkChanges changes;
     ASSERT_TRUE(changes.ParseFromString(networks.encoded_changes_since(written)));
     plan::take_changes(read, changes);
