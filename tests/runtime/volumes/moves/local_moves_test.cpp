@@ -32,7 +32,9 @@ const bool kHasOwnMounts =
     ::unshare(CLONE_NEWNS) == 0 && ::mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) == 0;
 
 struct MovingNode {
-  MovingNode(const TestSwarm& swarm, char letter) : credentials{swarm.issue(object_id(letter), WORKER)} {}
+  MovingNode(const TestSwarm& swarm, char letter) : credentials{swarm.issue(object_id(letter), WORKER)} {
+    std::filesystem::create_directory(root);
+  }
   void start(int port, const std::string& rsync = "rsync") {
     moves.reset();
     client = std::make_unique<VolumePeerClient>(credentials.source(), port);
