@@ -49,7 +49,7 @@ std::string opened_words(const VolumeOpened& opened) {
   std::string text = "on " + opened.hostname();
   if (opened.reason() == VolumeOpening::FAILED_OVER) text += " after a failover";
   if (opened.reason() == VolumeOpening::MOVED) text += " after a move";
-  // The event of the restore names its source as the user has typed it.
+  // `volume restore` prints this, and its user knows the snapshot by a number, which the event lacks.
   if (opened.reason() == VolumeOpening::RESTORED) return text + " after a restore";
   if (!opened.snapshot().empty()) text += ", from snapshot " + opened.snapshot();
   if (opened.reason() != VolumeOpening::FAILED_OVER) return text;
