@@ -16,7 +16,7 @@ PackedMeshTask::PackedMeshTask(const MeshTask& task)
       node_id_{place_of(task.node_id())},
       serving_{task.serving()} {}
 
-// The encoding contains each string as it is. Any place with the same bytes will do.
+// Protobuf encodes strings verbatim, so the search succeeds. An earlier match has the same bytes and is equally valid.
 PackedMeshTask::Place PackedMeshTask::place_of(const std::string& field) const {
   return {static_cast<std::uint32_t>(bytes_.find(field)), static_cast<std::uint32_t>(field.size())};
 }

@@ -13,7 +13,7 @@ namespace {
 
 using google::protobuf::RepeatedPtrField;
 
-// Where `id` is in a list sorted by id, or would be.
+// The index of `id` in a list sorted by id, or the index at which to insert it.
 template <class Item>
 int place_in_list(const RepeatedPtrField<Item>& known, const std::string& id) {
   return static_cast<int>(std::ranges::lower_bound(known, id, {}, &Item::id) - known.begin());
@@ -25,7 +25,7 @@ const Item* find_in_list(const RepeatedPtrField<Item>& known, const std::string&
   return at < known.size() && known[at].id() == id ? &known[at] : nullptr;
 }
 
-// A change of one thing among thousands costs a search, and moves pointers at most.
+// Removes `gone`, then replaces or inserts `told`. The list stays sorted by id.
 template <class Item>
 void take_list(RepeatedPtrField<Item>& known, const RepeatedPtrField<Item>& told,
                const RepeatedPtrField<std::string>& gone) {
