@@ -32,7 +32,8 @@ extern "C" decltype(dup2) __dup2;
 namespace skein {
 namespace {
 
-constexpr std::size_t kStackBytes = 64 * 1024;
+constexpr std::size_t kStackBytes = 128 * 1024;  // the two processes of a double fork get half each
+constexpr int kLikeVfork = CLONE_VM | CLONE_VFORK | SIGCHLD;
 constexpr const char* kPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 // Everything the child needs, made ready before it exists: between clone and exec it may only make system calls.
@@ -51,6 +52,8 @@ struct ChildPlan {
   int network_namespace;
   const std::vector<UniqueFd>* passed;  // copies with numbers above those that they get
   int failed_errno;                     // written by the child; its memory is ours until exec
+  char* detached_stack = nullptr;
+  pid_t detached = -1;  // written by the intermediate process
 };
 
 void default_signals() {
@@ -88,6 +91,16 @@ void default_signals() {
   ::_exit(127);
 }
 
+// The intermediate process of a double fork.
+[[gnu::no_sanitize_thread]] int intermediate_main(void* argument) {
+  auto* plan = static_cast<ChildPlan*>(argument);
+  plan->parent = ::getpid();
+  plan->outlives = true;
+  plan->detached = ::clone(child_main, plan->detached_stack, kLikeVfork, plan);
+  if (plan->detached < 0) plan->failed_errno = errno;
+  return 0;
+}
+
 std::vector<char*> c_strings(const std::vector<std::string>& strings) {
   std::vector<char*> out;
   out.reserve(strings.size() + 1);
@@ -101,15 +114,17 @@ Refusal fault_of(const std::string& program, int error) {
 }
 
 // No signal may run one of our handlers inside the child, which shares our memory.
-pid_t clone_child(ChildPlan& plan) {
+pid_t clone_child(ChildPlan& plan, bool is_detached) {
   void* stack = ::mmap(nullptr, kStackBytes, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_STACK, -1, 0);
   if (stack == MAP_FAILED) return -1;
   sigset_t all;
   sigset_t before;
   sigfillset(&all);
   ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  const pid_t pid =
-      ::clone(child_main, static_cast<char*>(stack) + kStackBytes, CLONE_VM | CLONE_VFORK | SIGCHLD, &plan);
+  char* const top = static_cast<char*>(stack) + kStackBytes;
+  plan.detached_stack = top - kStackBytes / 2;
+  const pid_t pid = is_detached ? ::clone(intermediate_main, top, kLikeVfork | CLONE_FILES, &plan)
+                                : ::clone(child_main, top, kLikeVfork, &plan);
   const int error = errno;
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
   ::munmap(stack, kStackBytes);
@@ -117,9 +132,7 @@ pid_t clone_child(ChildPlan& plan) {
   return pid;
 }
 
-}  // namespace
-
-Result<pid_t> spawn(const ProcessSpec& command) {
+Result<pid_t> start_process(const ProcessSpec& command, bool is_detached) {
   const auto& program = command.argv.at(0);
   UniqueFd null{::open("/dev/null", O_RDWR | O_CLOEXEC)};
   UniqueFd output;
@@ -151,12 +164,18 @@ Result<pid_t> spawn(const ProcessSpec& command) {
                  .network_namespace = command.network_namespace,
                  .passed = &passed,
                  .failed_errno = 0};
-  const pid_t pid = clone_child(plan);
+  const pid_t pid = clone_child(plan, is_detached);
   if (pid < 0) return fault_of(program, errno);
-  if (plan.failed_errno == 0) return pid;
-  wait_for(pid);
-  return fault_of(program, plan.failed_errno);
+  if (is_detached || plan.failed_errno != 0) wait_for(pid);
+  if (plan.failed_errno != 0) return fault_of(program, plan.failed_errno);
+  if (is_detached && plan.detached < 0) return fault_of(program, EINTR);  // the intermediate process was killed
+  return is_detached ? plan.detached : pid;
 }
+
+}  // namespace
+
+Result<pid_t> spawn(const ProcessSpec& command) { return start_process(command, false); }
+Result<pid_t> spawn_detached(const ProcessSpec& command) { return start_process(command, true); }
 
 void end_real_time(pid_t pid) {
   const sched_param normal{.sched_priority = 0};

@@ -5,7 +5,7 @@
 // inherits them through crun and whoever waits for the end of such a pipe waits for ever.
 // The exception is a caller that brings its own descriptors and watches the child instead (live exec).
 // A child dies with the thread that started it, so a daemon that is killed leaves no half-started program behind. What
-// must live on, as conmon does, forks away. A thread of a WorkPool stays as long as it has children, until the pool
+// must live on, as conmon does, is detached. A thread of a WorkPool stays as long as it has children, until the pool
 // closes. A child has its own session, default signals, and of our descriptors only `sync_fd` or `passed_fds`.
 // Threads: any at once. Errors: Errc::fault naming the program.
 #pragma once
@@ -37,6 +37,8 @@ struct ProcessSpec {
 
 // The child's pid; the caller must wait for it.
 Result<pid_t> spawn(const ProcessSpec& command);
+// Starts a program that is no child of this process, by a double fork. It outlives the daemon, and init waits for it.
+Result<pid_t> spawn_detached(const ProcessSpec& command);
 // Gives a child with `is_real_time` the normal scheduling policy.
 void end_real_time(pid_t pid);
 // Waits for the end: the exit code, or 128 + n for signal n.
