@@ -66,6 +66,8 @@ class ConfinementTest(unittest.TestCase):
         self.docker("update --cpus 1 one")
         self.assertRegex(self.docker("exec one sh -c 'head -c 1 /dev/disk | wc -c; (: >>/dev/disk) 2>&1; true'"),
                          "^1\n.*not permitted")
+        self.assertRegex(self.docker("exec one sh -c " + shlex.quote(shell_image.OPEN_DEVICES)),
+                         shell_image.DEFAULT_DEVICES)
 
     def test_a_container_with_groups_of_its_own_can_be_listed_paused_and_killed(self):
         self.start("--privileged", "cd /sys/fs/cgroup; mkdir -p a/b; echo 1 >a/b/cgroup.procs; "

@@ -9,6 +9,10 @@ NAME = "skein/shell:1"
 FILES = {"etc/passwd": "root:x:0:0::/root:/bin/sh\nana:x:1000:1001::/home/ana:/bin/sh\n",
          "etc/group": "root:x:0:\nana:x:1001:\nstaff:x:50:ana\n",
          "data/seed": "from the image\n"}
+# A script for a container, and a pattern for its output. Major number 240 is reserved for local use.
+OPEN_DEVICES = ("cd /dev; mknod char c 240 99; mknod block b 240 99; "
+                "for each in null zero full random urandom ptmx char block; do (: <>$each && echo $each) 2>&1; done; :")
+DEFAULT_DEVICES = "^null\nzero\nfull\nrandom\nurandom\nptmx\n.*char.*not permitted\n.*block.*not permitted$"
 
 
 def _add(tar, name, data=b"", kind=tarfile.REGTYPE, mode=0o755, link=""):

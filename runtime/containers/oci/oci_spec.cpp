@@ -15,26 +15,10 @@ using nlohmann::json;
 
 constexpr std::int64_t kCpuPeriodUs = 100'000;
 
-json device(const char* type, int major, int minor, const char* access) {
-  json rule = {{"allow", true}, {"type", type}, {"access", access}};
-  if (major >= 0) rule["major"] = major;
-  if (minor >= 0) rule["minor"] = minor;
-  return rule;
-}
-
-// Anything may be made by mknod, but only these may be opened.
-json device_rules() {
-  json rules = json::array({{{"allow", false}, {"access", "rwm"}}, device("c", -1, -1, "m"), device("b", -1, -1, "m")});
-  for (const int minor : {3, 5, 7, 8, 9})
-    rules.push_back(device("c", 1, minor, "rwm"));                               // null zero full random urandom
-  for (const int minor : {0, 2}) rules.push_back(device("c", 5, minor, "rwm"));  // tty ptmx
-  rules.push_back(device("c", 136, -1, "rwm"));                                  // pts
-  return rules;
-}
-
 json resources(const ContainerFacts& facts) {
   json out = oci_limits(facts.task, facts.swap_accounting);
-  out["devices"] = device_rules();
+  // crun adds rules for mknod, and for the default devices of the OCI specification.
+  out["devices"] = json::array({{{"allow", false}, {"access", "rwm"}}});
   return out;
 }
 
@@ -116,10 +100,10 @@ json linux_part(const ContainerFacts& facts) {
 json mounts_part(const std::vector<OciMount>& mounts) {
   json out = json::array();
   for (const auto& mount : mounts) {
-    out.push_back({{"destination", mount.destination},
-                   {"type", mount.type},
-                   {"source", mount.source},
-                   {"options", mount.options}});
+    out.emplace_back(json::object_t{{"destination", mount.destination},
+                                    {"type", mount.type},
+                                    {"source", mount.source},
+                                    {"options", mount.options}});
   }
   return out;
 }
