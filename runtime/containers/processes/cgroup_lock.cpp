@@ -16,7 +16,9 @@ bool rejoin_own_cgroup(const Cgroups& cgroups) {
 }
 
 void CgroupLock::prime() {
-  if (is_priming_.exchange(true)) return;
+  constexpr std::chrono::milliseconds kGracePeriod{20};
+  const auto now = std::chrono::steady_clock::now();
+  if (now - last_call_.exchange(now) < kGracePeriod || is_priming_.exchange(true)) return;
   pool_.post([this] {
     rejoin_own_cgroup(cgroups_);
     is_priming_ = false;

@@ -6,6 +6,7 @@
 // Threads: prime from any.
 #pragma once
 #include <atomic>
+#include <chrono>
 #include <string>
 
 #include "runtime/containers/processes/cgroups.h"
@@ -20,11 +21,12 @@ class CgroupLock {
  public:
   explicit CgroupLock(const Cgroups& cgroups) : cgroups_{cgroups} {}
 
-  // Returns at once.
+  // Returns at once. Only the first call of a burst has an effect; crun then takes the lock often enough.
   void prime();
 
  private:
   const Cgroups& cgroups_;
+  std::atomic<std::chrono::steady_clock::time_point> last_call_{};
   std::atomic<bool> is_priming_ = false;
   WorkPool pool_{1};
 };
