@@ -20,6 +20,7 @@
 #include "runtime/containers/executor_core.h"
 #include "runtime/containers/files/inode_spread.h"
 #include "runtime/containers/processes/listening.h"
+#include "runtime/containers/processes/program_files.h"
 #include "runtime/containers/random_hex.h"
 #include "runtime/containers/standalone_limits.h"
 #include "runtime/containers/standalone_spec.h"
@@ -302,7 +303,7 @@ Result<ContainerInfo> CrunExecutor::Core::build_in_place(const PrepareRequest& r
                                                          Container& container, bool with_processes) {
   const auto netns = open_netns(request.netns_path);
   if (!netns) return netns.refusal();
-  if (*netns) container.netns_for_crun = fmt::format("/proc/{}/fd/{}", ::getpid(), netns->get());
+  if (*netns) container.netns_for_crun = path_of_descriptor(netns->get());
   const bool is_new_task = !request.standalone && container.record.mounts.empty();
   if (auto made = builder_.make(request, image, container); !made) return made.refusal();
   if (is_new_task && container.start_error.empty() && has_other_driver(container.record.mounts))
@@ -323,9 +324,7 @@ Result<ContainerInfo> CrunExecutor::Core::build_in_place(const PrepareRequest& r
 
 Result<std::string> CrunExecutor::Core::open_output(const Container& container) {
   if (!container.log.spooled) return container.record.log_path;
-  SpooledLog log = spooled_log_of(container);
-  if (auto opened = open_spool(log); !opened) return opened.refusal();
-  copier_.follow(std::move(log));
+  if (auto opened = open_spool(spooled_log_of(container)); !opened) return opened.refusal();
   return container.dir + "/" + kSpoolName;
 }
 
@@ -397,10 +396,8 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
   if (container->phase != Phase::created) return container->info();
   const bool is_by_user = is_standalone(container->record) && !container->record.is_partial;
   if (!container->record.set_aside.empty() && !is_by_user) return Refusal{Errc::conflict, container->record.set_aside};
-  if (!std::exchange(container->record.set_aside, {}).empty()) {
+  if (!std::exchange(container->record.set_aside, {}).empty())
     attempts().forget(container_subject(container->record.id));
-    if (container->log.spooled) copier_.follow(spooled_log_of(*container));
-  }
   if (auto may = admit(*container->record.task); !may) return may.refusal();
   if (container->postponed) container = with_postponed_processes(*std::move(container));
   auto attempt = attempts().begin(start_subject(*container->record.task, container->record.id), "start");
@@ -410,6 +407,8 @@ Result<ContainerInfo> CrunExecutor::Core::start_now(const std::string& task) {
   auto why = container->start_error;
   const WallTime before_start = system_time();  // clients read the output of this run by `logs --since StartedAt`
   if (why.empty()) {
+    // Not earlier, because each new file in the container's folder wakes the copier.
+    if (container->log.spooled) copier_.follow(spooled_log_of(*container));
     if (const auto started = crun_.start(container->record.id, container->dir, container->init); !started)
       why = started.refusal().text;
   }

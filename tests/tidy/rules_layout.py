@@ -79,6 +79,7 @@ MAY_INCLUDE["runtime/swarm"] = MAY_INCLUDE["runtime/swarm"] + ["runtime/acme"]
 MAY_INCLUDE["runtime/acme"] = WIRE + ["actors/ports", "runtime/identity"]
 MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["events/domain/spec"]
                     for folder in ("runtime/containers/oci", "runtime/containers/processes")})
+MAY_INCLUDE["runtime/containers/processes/stub"] = []
 MAY_INCLUDE["runtime/containers"] = MAY_INCLUDE["runtime/containers"] + ["actors/plan/network"]
 MAY_INCLUDE["runtime/containers/networks"] = (DOMAIN + STORE + ["actors", "actors/plan/network", "actors/ports",
                                               "netmesh/kernel", "netmesh/proxy"] + NET_PLAN + IMAGES + CONTAINERS)

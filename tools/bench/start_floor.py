@@ -5,8 +5,8 @@ usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/start_floor.py [ROUNDS]   
 
 Without a daemon, eight threads start crun: with its example configuration; with that of a task, whose seccomp filter is
 compiled already; and the same under conmon. These containers share one root file system, and their network namespaces
-have no links. In a fourth way, each also gets a root and a link. Nothing else may run meanwhile, because CPU time is
-that of the whole machine. Prints median (min - max).
+have no links. In a fourth way, each also gets a root and a link, and in a fifth, the programs get the daemon's stub of
+libsystemd. Nothing else may run meanwhile, because CPU time is that of the whole machine. Prints median (min - max).
 """
 import collections
 import json
@@ -42,13 +42,13 @@ def by_crun(bundle: Path) -> None:
     run(["crun", *crun_options(bundle), "run", "-d", "--bundle", bundle, bundle.name], stderr=subprocess.DEVNULL)
 
 
-def create_by_conmon(bundle: Path) -> int:
+def create_by_conmon(bundle: Path, environment: dict[str, str]) -> int:
     """-> the id of the first process"""
     ours, theirs = os.pipe()
     run(["conmon", "--api-version", "1", "-c", bundle.name, "-u", bundle.name, "-r", "/usr/bin/crun", "-b", bundle,
          "-p", bundle / "pid", "--full-attach", "--no-sync-log", "-l", "k8s-file:%s/log" % bundle,
          *("--runtime-arg=" + word for word in crun_options(bundle))],
-        env={"_OCI_SYNCPIPE": str(theirs)}, pass_fds=[theirs])
+        env=environment | {"_OCI_SYNCPIPE": str(theirs)}, pass_fds=[theirs])
     os.close(theirs)
     with open(ours, encoding="utf-8") as pipe:
         answer = json.loads(pipe.readline())
@@ -62,13 +62,13 @@ def start_created(bundle: Path) -> None:
 
 
 def by_conmon(bundle: Path) -> None:
-    create_by_conmon(bundle)
+    create_by_conmon(bundle, {})
     start_created(bundle)
 
 
-def with_root_and_link(layers: list[Path], bundle: Path) -> None:
+def with_root_and_link(layers: list[Path], environment: dict[str, str], bundle: Path) -> None:
     bare_isolation.mount_root(bundle, layers)
-    bare_isolation.connect(create_by_conmon(bundle), int(bundle.name.removeprefix("floor")))
+    bare_isolation.connect(create_by_conmon(bundle, environment), int(bundle.name.removeprefix("floor")))
     start_created(bundle)
 
 
@@ -124,6 +124,11 @@ def configurations(daemon: lab.Daemon) -> tuple[Any, Any]:
     return example, task
 
 
+def monitor_environment(bundle: Path) -> dict[str, str]:
+    variables = Path("/proc", (bundle / "conmon.pid").read_text(), "environ").read_text().split("\0")
+    return {name: value for name, _, value in (each.partition("=") for each in variables if each)}
+
+
 def one_round() -> dict[str, Seconds]:
     with lab.Lab() as place:
         daemon = place.daemon().start().swarm()
@@ -135,11 +140,12 @@ def one_round() -> dict[str, Seconds]:
         example, task = configurations(daemon)
         links = Path(task["root"]["path"]).with_name("lower").iterdir()
         layers = [link.resolve() for link in sorted(links, key=lambda link: -int(link.name))]
+        own_root, stubbed = task | {"root": {"path": "merged"}}, monitor_environment(Path(task["root"]["path"]).parent)
         ways: dict[str, tuple[Any, Start]] = {
             "crun, its example": (example, by_crun), "crun, confined as a task": (task, by_crun),
             "the same under conmon": (task, by_conmon),
-            "the same with a root and a link": (task | {"root": {"path": "merged"}},
-                                                partial(with_root_and_link, layers))}
+            "the same with a root and a link": (own_root, partial(with_root_and_link, layers, {})),
+            "the same without libsystemd": (own_root, partial(with_root_and_link, layers, stubbed))}
         with ProcessPoolExecutor(1, initializer=set_apart) as apart:
             rows = {what: apart.submit(without_daemon, config, start, daemon.home, daemon.cgroup, pid).result()
                     for what, (config, start) in ways.items()}

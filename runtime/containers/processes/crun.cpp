@@ -1,7 +1,6 @@
 #include "runtime/containers/processes/crun.h"
 
 #include <fcntl.h>
-#include <fmt/format.h>
 #include <poll.h>
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
@@ -23,6 +22,7 @@
 #include <utility>
 
 #include "events/base/files.h"
+#include "runtime/containers/processes/program_files.h"
 #include "runtime/input/json_text.h"
 
 namespace skein {
@@ -113,13 +113,6 @@ Result<pid_t> created_pid(const std::string& answer, const CreateCommand& comman
                  docker_error(without_line_end(line.value("message", "no reason given")), command.program)};
 }
 
-int read_pid(const std::string& path) {
-  std::ifstream file{path};
-  int pid = 0;
-  file >> pid;
-  return pid;
-}
-
 // The first two are the words of crun 1.8, which says "not permitted" of a folder; the others those of crun 1.21.
 bool cannot_be_executed(const std::string& crun_message) {
   return crun_message.starts_with("open executable: Permission denied") ||
@@ -151,6 +144,7 @@ Crun::Crun(std::string crun_path, std::string conmon_path, std::string root, Cgr
       root_{std::move(root)},
       cgroup_mode_{cgroup_mode},
       small_{std::move(small)},
+      stub_{{crun_path, conmon_path_, nsenter_path_}},
       sealed_{std::move(crun_path), root_ + "-program"} {}
 
 Result<std::string> Crun::add_filter(const ContainerSpec& spec, nlohmann::json& config) const {
@@ -179,8 +173,7 @@ Result<Created> Crun::create(const CreateCommand& command) const {
                               command.bundle,
                               "-p",
                               command.bundle + "/init.pid",
-                              "-P",
-                              command.bundle + "/conmon.pid",
+                              "--sync",
                               "--exit-dir",
                               command.bundle,
                               "--persist-dir",
@@ -191,28 +184,31 @@ Result<Created> Crun::create(const CreateCommand& command) const {
                               "error",
                               "-l",
                               command.log_path.empty() ? "none" : "k8s-file:" + command.log_path},
-                     .extra_env = {"_OCI_SYNCPIPE=3"},
+                     .extra_env = runtime->process.extra_env,
                      .mount_namespace = runtime->process.mount_namespace,
                      .sync_fd = theirs.get(),
                      .output_path = command.bundle + "/conmon.log"};
+  conmon.extra_env.emplace_back("_OCI_SYNCPIPE=3");
   add_stream_options(command, conmon.argv);
   for (const std::string& argument : std::span{runtime->process.argv}.subspan(1)) {
     conmon.argv.insert(conmon.argv.end(), {"--runtime-arg", argument});
   }
-  const auto forked = run(conmon);  // the first conmon ends as soon as the one that stays has been forked
+  const Result<pid_t> monitor = spawn_detached(conmon);  // cheaper than the fork that conmon makes without --sync
   theirs.reset();
-  if (!forked) return forked.refusal();
+  if (!monitor) return monitor.refusal();
+  std::ofstream{command.bundle + "/conmon.pid"} << *monitor;  // needed only if the record is lost
   const auto answer = read_answer(ours.get());
   if (!answer) return answer.refusal();
   const auto pid = created_pid(*answer, command);
   if (!pid) return pid.refusal();
   filters_.learn(command.seccomp_key, folder(command.id));
-  return Created{name_process(*pid), name_process(read_pid(command.bundle + "/conmon.pid"))};
+  return Created{name_process(*pid), name_process(*monitor)};
 }
 
 Crun::Call Crun::crun_in(UniqueFd mount_namespace) const {
   Call call{sealed_.current(), std::move(mount_namespace), {}};
   call.process.argv = {call.program->path, "--root", root_, "--cgroup-manager", "cgroupfs"};
+  call.process.extra_env = stub_.environment();
   call.process.mount_namespace = call.mount_namespace.get();
   return call;
 }
@@ -240,8 +236,7 @@ Result<Crun::Call> Crun::crun_for_conmon(const CreateCommand& command) const {
   if (call.process.mount_namespace < 0 || nsenter_path_.empty()) return call;
   // Only crun enters it. If each conmon kept such a copy, the mounts would grow with the square of the containers.
   const int space = std::exchange(call.process.mount_namespace, -1);
-  call.process.argv.insert(call.process.argv.begin(),
-                           {nsenter_path_, fmt::format("--mount=/proc/{}/fd/{}", ::getpid(), space)});
+  call.process.argv.insert(call.process.argv.begin(), {nsenter_path_, "--mount=" + path_of_descriptor(space)});
   return call;
 }
 

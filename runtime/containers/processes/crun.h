@@ -17,6 +17,7 @@
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/containers/processes/sealed_program.h"
 #include "runtime/containers/processes/small_namespace.h"
+#include "runtime/containers/processes/systemd_stub.h"
 #include "runtime/system/process.h"
 
 namespace skein {
@@ -90,6 +91,7 @@ class Crun {
   const std::string nsenter_path_ = find_program("nsenter");  // may be empty
   const CgroupMode cgroup_mode_;
   const std::optional<SmallNamespace> small_;
+  const SystemdStub stub_;
   const SealedProgram sealed_;
   mutable SeccompCache filters_;
 };

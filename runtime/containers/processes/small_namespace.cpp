@@ -11,11 +11,11 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <set>
 
 #include "runtime/containers/processes/mount_namespace.h"
+#include "runtime/containers/processes/program_files.h"
 #include "runtime/system/process.h"
 #include "runtime/system/work_pool.h"
 
@@ -88,9 +88,7 @@ std::vector<std::pair<dev_t, ino_t>> inodes_of(const std::vector<std::string>& p
 
 // A script may need any file of the node. The libraries of another program are tried by running it.
 bool runs_in_namespace(const std::string& program, int space) {
-  std::string magic(4, '\0');
-  std::ifstream{program}.read(magic.data(), std::ssize(magic));
-  if (magic != "\177ELF") return false;
+  if (!is_elf_file(program)) return false;
   const Result<int> code =
       run({.argv = {program, "--version"}, .extra_env = {}, .mount_namespace = space, .output_path = {}});
   return code && *code == 0;
