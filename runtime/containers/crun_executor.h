@@ -47,7 +47,7 @@ class CrunExecutor final : public Executor {
     ImageStore* images = nullptr;     // outlives the executor
     ClaimRegistry* claims = nullptr;  // likewise
     std::string node_hostname;        // for templates
-    std::size_t workers = 6;          // steps of containers at a time; those that hang do not count
+    std::size_t workers = 12;         // steps of containers at a time; those that hang do not count
     std::size_t pullers = 3;          // threads for pulls (Docker: max-concurrent-downloads)
     ContainerDefaults defaults;
     std::string crun_path, conmon_path;           // empty: found on PATH

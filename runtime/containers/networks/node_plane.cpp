@@ -5,6 +5,7 @@
 
 #include "netmesh/plan/allocate.h"
 #include "runtime/containers/networks/network_choice.h"
+#include "runtime/system/raised_priority.h"
 
 namespace skein {
 namespace {
@@ -64,6 +65,7 @@ std::map<TaskId, NodePlane::Unserved> NodePlane::choose_addresses_in(std::vector
 }
 
 Result<NetworkSeen> NodePlane::apply(const WantedNetwork& wanted) {
+  const RaisedPriority priority;  // otherwise containers start faster than their sandboxes are made, and cores go idle
   WantedNetwork whole = wanted;
   const std::map<TaskId, Unserved> refused = choose_addresses_in(whole.sandboxes);
   whole.own = networks_.all();
