@@ -238,7 +238,8 @@ Result<void> Links::dress(const std::string& name, const Link& link) {
     if (!bridge) return bridge.refusal();
     join.put_u32(IFLA_MASTER, static_cast<std::uint32_t>(*bridge));
   }
-  if (auto joined = netlink_.request(join); !joined) return joined;
+  const bool has_changes = !link.parent.empty() || link.mtu != 0 || !link.mac.empty() || !link.master.empty();
+  if (auto joined = has_changes ? netlink_.request(join) : Result<void>{}; !joined) return joined;
   Message raise = link_message(RTM_NEWLINK, 0, 0, true);
   raise.put(IFLA_IFNAME, name);
   if (!link.master.empty()) {
@@ -266,12 +267,6 @@ Result<void> Links::add_address(int index, const std::string& cidr) {
 
 Result<void> Links::remove_address(int index, const std::string& cidr) {
   return unless(Errc::not_found, netlink_.request(address_message(RTM_DELADDR, 0, index, cidr)));
-}
-
-Result<int> Links::index_of(const std::string& name) const {
-  const unsigned index = ::if_nametoindex(name.c_str());
-  if (index == 0) return Refusal{Errc::not_found, fmt::format("no interface {}", name)};
-  return static_cast<int>(index);
 }
 
 }  // namespace skein::mesh

@@ -45,8 +45,7 @@ class Links {
   Result<void> dress(const std::string& name, const Link& link);
   Result<void> add_address(int index, const std::string& cidr);  // "172.18.0.2/16"
   Result<void> remove_address(int index, const std::string& cidr);
-  // REQUIRES: the calling thread is in this object's namespace.
-  Result<int> index_of(const std::string& name) const;
+  Result<int> index_of(const std::string& name) const { return netlink_.index_of(name); }
 
  private:
   explicit Links(Netlink netlink) : netlink_{std::move(netlink)} {}

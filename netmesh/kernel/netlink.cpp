@@ -1,8 +1,10 @@
 #include "netmesh/kernel/netlink.h"
 
+#include <net/if.h>
 #include <netlink/errno.h>
 #include <netlink/genl/ctrl.h>
 #include <netlink/handlers.h>
+#include <sys/ioctl.h>
 
 #include <exception>
 
@@ -110,6 +112,20 @@ Result<void> Netlink::ask(const Message& message, const std::function<void(nlmsg
   if (auto answered = dump(message, take); !answered) return answered;
   if (const int error = nl_wait_for_ack(socket_.get()); error < 0) return refusal_of(error);
   return {};
+}
+
+Result<int> Netlink::index_of(const std::string& link) const {
+  ifreq request{};
+  const bool fits = link.copy(request.ifr_name, IFNAMSIZ - 1) == link.size();
+  if (!fits || ::ioctl(nl_socket_get_fd(socket_.get()), SIOCGIFINDEX, &request) != 0)
+    return Refusal{Errc::not_found, "no interface " + link};
+  return request.ifr_ifindex;
+}
+
+std::string Netlink::name_of(int index) const {
+  ifreq request{};
+  request.ifr_ifindex = index;
+  return ::ioctl(nl_socket_get_fd(socket_.get()), SIOCGIFNAME, &request) == 0 ? request.ifr_name : "";
 }
 
 }  // namespace skein::mesh

@@ -54,6 +54,10 @@ class Netlink {
   // For a request that is answered with one object.
   Result<void> ask(const Message& message, const std::function<void(nlmsghdr*)>& take);
 
+  // These look up links in the socket's namespace. Unlike if_nametoindex(3), they open no further socket.
+  Result<int> index_of(const std::string& link) const;
+  std::string name_of(int index) const;  // empty: there is none
+
  private:
   struct Free {
     void operator()(nl_sock* socket) const { nl_socket_free(socket); }

@@ -4,7 +4,6 @@
 #include <linux/fib_rules.h>
 #include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
-#include <net/if.h>
 #include <sys/socket.h>
 
 #include <array>
@@ -16,29 +15,18 @@
 namespace skein::mesh {
 namespace {
 
-std::string name_of(int index) {
-  std::array<char, IF_NAMESIZE> name{};
-  return ::if_indextoname(static_cast<unsigned>(index), name.data()) == nullptr ? std::string{} : name.data();
-}
-
-Result<int> index_of(const std::string& link) {
-  const unsigned index = ::if_nametoindex(link.c_str());
-  if (index == 0) return Refusal{Errc::not_found, fmt::format("no interface {}", link)};
-  return static_cast<int>(index);
-}
-
-// Each question opens a socket, and thousands of neighbours are on the same few links: asked once in a pass.
+// Each question is a system call, and thousands of neighbours are on the same few links: asked once in a pass.
 template <class Key, class Value>
 class Asked {
  public:
-  explicit Asked(Value (*ask)(Key)) : ask_{ask} {}
+  explicit Asked(std::function<Value(Key)> ask) : ask_{std::move(ask)} {}
   const Value& operator()(Key key) {
     const auto known = known_.find(key);
     return known != known_.end() ? known->second : known_.emplace(key, ask_(key)).first->second;
   }
 
  private:
-  Value (*ask_)(Key);
+  std::function<Value(Key)> ask_;
   std::map<std::remove_cvref_t<Key>, Value> known_;
 };
 using LinkNames = Asked<int, std::string>;
@@ -116,8 +104,8 @@ Result<std::set<Route>> Routing::routes() {
     const auto* seen = static_cast<const rtmsg*>(nlmsg_data(header));
     if (seen->rtm_table == RT_TABLE_LOCAL || seen->rtm_type != RTN_UNICAST) return;
     const Subnet destination = Subnet::around(host_order(parts[RTA_DST]), seen->rtm_dst_len);
-    routes.insert({destination, host_order(parts[RTA_GATEWAY]), name_of(index_in(parts[RTA_OIF])), seen->rtm_table,
-                   (seen->rtm_flags & RTNH_F_ONLINK) != 0,
+    routes.insert({destination, host_order(parts[RTA_GATEWAY]), netlink_.name_of(index_in(parts[RTA_OIF])),
+                   seen->rtm_table, (seen->rtm_flags & RTNH_F_ONLINK) != 0,
                    seen->rtm_dst_len == 0 && seen->rtm_protocol != RTPROT_STATIC});
   });
   if (!read) return read.refusal();
@@ -141,7 +129,7 @@ Result<std::set<MarkRule>> Routing::mark_rules() {
 
 Result<Neighbours> Routing::neighbours() {
   Neighbours neighbours;
-  LinkNames names{name_of};
+  LinkNames names{[this](int index) { return netlink_.name_of(index); }};
   for (const int family : {AF_INET, AF_INET6, AF_BRIDGE}) {
     ndmsg ask{};
     ask.ndm_family = static_cast<unsigned char>(family);
@@ -153,7 +141,7 @@ Result<Neighbours> Routing::neighbours() {
 }
 
 Result<void> Routing::add_route(const Route& route) {
-  const auto index = index_of(route.link);
+  const auto index = netlink_.index_of(route.link);
   if (!index) return index.refusal();
   rtmsg info{};
   info.rtm_family = AF_INET;
@@ -184,7 +172,7 @@ Result<void> Routing::add_mark_rule(const MarkRule& rule) {
 }
 
 Result<void> Routing::each(const Neighbours& entries, int type, int flags) {
-  LinkIndexes indexes{index_of};
+  LinkIndexes indexes{[this](const std::string& link) { return netlink_.index_of(link); }};
   const Errc fine = type == RTM_DELNEIGH ? Errc::not_found : Errc::already_exists;
   Result<void> all_done;  // a kernel without IPv6 still gets the other entries
   for (const auto& [key, mac] : entries.macs) {
