@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <limits>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -64,7 +65,13 @@ std::optional<IpPrefix> lowest_free(const IpPrefix& pool, unsigned length, std::
   auto candidate = pool.subnet(length, n);
   for (const IpPrefix& used : taken) {
     // In address order: a candidate that lies before `used` lies before all that follow as well, and stays.
-    while (candidate && candidate->overlaps(used)) candidate = pool.subnet(length, ++n);
+    if (!candidate || !candidate->overlaps(used)) continue;
+    if (used.contains(pool)) return std::nullopt;
+    // `used` covers an aligned block of 2^bits candidates.
+    const unsigned bits = length - std::min(length, used.length());
+    if (bits >= std::numeric_limits<std::uint64_t>::digits) return std::nullopt;
+    n = ((n >> bits) + 1) << bits;
+    candidate = n == 0 ? std::nullopt : pool.subnet(length, n);  // 0: an overflow
   }
   return candidate;
 }
@@ -159,15 +166,17 @@ IpamConfig own_v6_subnet(std::uint32_t vni) {
 
 Result<std::uint32_t> plan_vni(const NetworkSpec& spec, const NetworkFacts& facts, std::uint32_t from) {
   std::vector<std::uint32_t> used = facts.used_vnis;
-  std::sort(used.begin(), used.end());
+  const auto is_used = [&used](std::uint32_t id) { return std::ranges::find(used, id) != used.end(); };
   for (const Label& option : spec.driver_options()) {
     if (option.key() != kVniOption || option.value().empty()) continue;
     const auto wished = wished_vni(option.value());
     if (!wished) return wished.refusal();
-    if (std::binary_search(used.begin(), used.end(), *wished))
+    if (is_used(*wished))
       return Refusal{Errc::forbidden, "vxlan id " + std::to_string(*wished) + " is in use by another network"};
     return *wished;
   }
+  if (from <= kVniMax && !is_used(from)) return from;
+  std::sort(used.begin(), used.end());
   for (std::uint32_t free : {from, kVniMin}) {
     for (const std::uint32_t id : used) free += id == free ? 1 : 0;
     if (free <= kVniMax) return free;
