@@ -4,12 +4,14 @@
 // they are.
 #pragma once
 #include <cstddef>
+#include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/base/hash_index.h"
 #include "events/base/id_map.h"
 
 namespace skein {
@@ -30,7 +32,7 @@ class IndexedIdMap {
   ConstPlace end() const { return entries_.end(); }
   std::size_t size() const { return entries_.size(); }
 
-  bool contains(std::string_view id) const { return index_.contains(id); }
+  bool contains(std::string_view id) const { return look_up(id) != nullptr; }
   Place find(std::string_view id) { return find_or(id, end()); }
   ConstPlace find(std::string_view id) const { return find_or(id, end()); }
   Value& at(std::string_view id) { return existing(id); }
@@ -39,13 +41,13 @@ class IndexedIdMap {
   std::pair<Place, bool> try_emplace(const std::string& id) {
     if (const auto found = find(id); found != end()) return {found, false};
     const auto added = entries_.try_emplace(id).first;
-    index_.emplace(std::string_view{added->first}, added);
+    index_.insert(added, hash_of(id));
     return {added, true};
   }
   Value& operator[](const std::string& id) { return try_emplace(id).first->second; }
 
   void erase(Place place) {
-    index_.erase(std::string_view{place->first});
+    index_.erase(place, hash_of(place->first));
     entries_.erase(place);
   }
   void erase(std::string_view id) {
@@ -53,19 +55,25 @@ class IndexedIdMap {
   }
 
  private:
+  static std::uint32_t hash_of(std::string_view id) {
+    return static_cast<std::uint32_t>(std::hash<std::string_view>{}(id));
+  }
+  const Place* look_up(std::string_view id) const {
+    return index_.find(hash_of(id), [id](Place place) { return std::string_view{place->first} == id; });
+  }
   template <class Found>
   Found find_or(std::string_view id, Found none) const {
-    const auto found = index_.find(id);
-    return found == index_.end() ? none : Found{found->second};
+    const Place* found = look_up(id);
+    return found == nullptr ? none : Found{*found};
   }
   Value& existing(std::string_view id) const {
-    const auto found = index_.find(id);
-    CHECK(found != index_.end(), "no entry has this id");
-    return found->second->second;
+    const Place* found = look_up(id);
+    CHECK(found != nullptr, "no entry has this id");
+    return (*found)->second;
   }
 
   IdMap<Value> entries_;
-  std::unordered_map<std::string_view, Place> index_;  // points into entries_; for look-up only
+  HashIndex<Place> index_;
 };
 
 }  // namespace skein

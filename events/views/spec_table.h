@@ -13,9 +13,9 @@
 #include <string_view>
 #include <vector>
 
+#include "events/base/indexed_id_map.h"
 #include "events/proto/state.pb.h"
 #include "events/views/digest_sum.h"
-#include "events/views/string_hash.h"
 
 namespace skein {
 
@@ -53,7 +53,7 @@ class SpecTable {
   void take_out(const Version& version);  // of the sum and of erased_by_
   void drop_unnamed(const std::string& service_id);
 
-  StringMap<ServiceSpecs> services_;
+  IndexedIdMap<ServiceSpecs> services_;
   std::vector<std::string> to_check_;  // services that may have let go of a version
   DigestSum sum_;
   std::multiset<std::uint64_t> erased_by_;  // of the specs that have one

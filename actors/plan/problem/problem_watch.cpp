@@ -25,13 +25,15 @@ void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {
   if (const auto* task = std::get_if<TaskPtr>(&change.state)) {
     follow_task(*task, change.removed, now_ns);
   } else if (const auto* node = std::get_if<NodePtr>(&change.state)) {
+    const bool was_down = down_nodes_.erase(change.id) > 0;
     if (change.removed) {
       nodes_.erase(change.id);
       return book_.set(change.id, {}, now_ns);
     }
-    const bool was_down = is_down(change.id);
+    const bool is_down = (*node)->status().state() == NodeStatus::DOWN;
+    if (is_down) down_nodes_.insert(change.id);
     NodeAndReport& known = nodes_[change.id];
-    if (was_down != ((*node)->status().state() == NodeStatus::DOWN) && marked_.size() < services_.size())
+    if (was_down != is_down && marked_.size() < services_.size())
       for (const auto& [id, service] : services_) marked_.insert(id);  // their tasks may stay as they are
     known.state = *node;
     book_.set(change.id, find_node_problems(**node, known.reported), now_ns);
@@ -45,18 +47,13 @@ std::int64_t ProblemWatch::WatchedService::progress_due_ns() const {
   return std::min(last_progress_ns + 20 * kSecondNs, first_progress_ns + 120 * kSecondNs);
 }
 
-bool ProblemWatch::is_down(const std::string& node_id) const {
-  const auto node = nodes_.find(node_id);
-  return node != nodes_.end() && node->second.state->status().state() == NodeStatus::DOWN;
-}
-
 void ProblemWatch::follow_task(const TaskPtr& task, bool removed, std::int64_t now_ns) {
   const auto found = services_.find(task->service_id());
   if (found == services_.end()) return;
   WatchedService& service = found->second;
   if (!removed) service.failures.note(*service.state, task);
   const bool is_progress = !service.has_problems && service.failures.empty() && !ended_by_itself(*task) &&
-                           task->status().error().empty() && !is_down(task->node_id());
+                           task->status().error().empty() && !down_nodes_.contains(task->node_id());
   if (!is_progress) return (void)marked_.insert(found->first);
   service.last_progress_ns = now_ns;
   if (service.progress_check_ns != 0) return;

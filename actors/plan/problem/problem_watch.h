@@ -63,13 +63,13 @@ class ProblemWatch {
     ProblemList reported;
   };
   void follow_task(const TaskPtr& task, bool removed, std::int64_t now_ns);
-  bool is_down(const std::string& node_id) const;
   void follow_service(const Change& change, std::int64_t now_ns);
   void check_progress_at(const std::string& id, WatchedService& service, std::int64_t at_ns);
   void look_again_at(const std::string& id, WatchedService& service, std::int64_t at_ns);
 
   ProblemBook book_;
   IndexedIdMap<NodeAndReport> nodes_;
+  IdSet down_nodes_;  // searched for each task, and usually empty
   IndexedIdMap<WatchedService> services_;
   IdSet marked_;
   std::set<std::pair<std::int64_t, std::string>> timed_;        // look_again_ns, service

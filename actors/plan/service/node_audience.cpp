@@ -4,12 +4,16 @@
 
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
+#include "events/views/string_hash.h"
 
 namespace skein::plan {
 
 void NodeAudience::service_is(const Service& service, bool removed) {
-  const auto [known, is_new] = services_.try_emplace(service.id(), Listener{last_ + 1, table_});
-  if (is_new) ids_.emplace(++last_, service.id());
+  const auto [known, is_new] = services_.try_emplace(service.id());
+  if (is_new) {
+    known->second = {++last_, table_};
+    ids_.emplace(last_, service.id());
+  }
   const Number number = known->second.number;
   of_all_nodes_.erase(number);
   if (removed) {  // its tasks are removed, whatever their nodes do

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
+#include "events/base/indexed_id_map.h"
 #include "events/proto/state.pb.h"
-#include "events/views/string_hash.h"
 
 namespace skein::plan {
 
@@ -32,10 +32,10 @@ class NodeAudience {
     std::uint64_t table = 0;  // the value of table_ that it knows
   };
 
-  StringMap<Listener> services_;
-  std::unordered_map<Number, std::string> ids_;                     // for look-up only
-  std::set<Number> of_all_nodes_;                                   // global and rebalanced services
-  StringMap<std::vector<std::pair<std::uint64_t, Number>>> tasks_;  // by node: hash of the id, and service; sorted
+  IndexedIdMap<Listener> services_;
+  std::unordered_map<Number, std::string> ids_;                        // for look-up only
+  std::set<Number> of_all_nodes_;                                      // global and rebalanced services
+  IndexedIdMap<std::vector<std::pair<std::uint64_t, Number>>> tasks_;  // by node: hash of the id, and service; sorted
   Number last_ = 0;
   std::uint64_t table_ = 0;  // counts the changes of nodes
 };
