@@ -6,6 +6,8 @@ usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/cluster_size.py WORKERS...
 Each service has 50 tasks and an overlay network of its own. A step ends when the workers run the right tasks and the
 leader's API says so. With several sizes, it ends with the ratios of the managers' CPU times: as measured, and
 at equal speed, for which each is divided by the time of a reference loop during that step (cpu_speed.py).
+A third ratio adds deferred work, such as moving the journal into LMDB: a long step contains most of its own, and a
+short one does not. It is the CPU time of the pause after the step, less that of the pause after idling.
 A size like 10x100 runs ten clusters at once and adds their CPU times. Together they have as many workers and tasks
 as one cluster of size 1000.
 Needs the target skein_simulated_workers, which shares the machine with the managers.
@@ -124,12 +126,29 @@ class Cluster:
         self.managers, self.leader, self.workers, self.size = managers, managers[0], workers, size
         self.tasks = size * TASKS_OF_A_WORKER
         self.costs: dict[str, float] = {}  # CPU time by step; the leader's, unless it names a follower
+        self.last_step: tuple[str, float] | None = None  # its name, and the leader's total CPU time at its end
+        self.pause_costs: dict[str, float] = {}  # by the step before the pause
         self.wait_for_others: Callable[[], object] = lambda: None
+
+    def settle(self) -> None:
+        """Pauses between two steps, and notes the leader's CPU time since the end of the first."""
+        self.wait_for_others()
+        time.sleep(SETTLE_SECONDS)
+        if self.last_step:
+            name, cpu = self.last_step
+            self.pause_costs[name] = takeover_times.cpu(self.leader.process) - cpu
+
+    def add_deferred_work(self) -> None:
+        self.settle()
+        idle = self.pause_costs.pop("idle")
+        for name, seconds in self.pause_costs.items():
+            self.costs[name + ", with deferred work"] = self.costs[name] + seconds - idle
+            print("%5d workers, after %-26s leader: %5.2f s of CPU more than the %.2f s after idling" % (
+                self.size, name + ":", seconds - idle, idle), flush=True)
 
     @contextlib.contextmanager
     def step(self, name: str) -> Iterator[None]:
-        self.wait_for_others()
-        time.sleep(SETTLE_SECONDS)
+        self.settle()
         cpu = {each: takeover_times.cpu(each.process) for each in self.managers}
         received, began = self.workers.bytes_received(), time.monotonic()
         with cpu_speed.sampled() as samples:
@@ -137,6 +156,7 @@ class Cluster:
         reference = statistics.harmonic_mean(samples)  # the work of a period is proportional to its speed
         seconds, used = time.monotonic() - began, takeover_times.cpu(self.leader.process) - cpu[self.leader]
         self.costs[name] = used
+        self.last_step = name, cpu[self.leader] + used
         self.costs[name + ", at equal speed"] = used / reference
         follower = next(each for each in self.managers if each is not self.leader)
         self.costs[name + ", a follower"] = takeover_times.cpu(follower.process) - cpu[follower]
@@ -207,6 +227,7 @@ def measure(size: int, barrier: threading.Barrier) -> dict[str, float]:
             cluster = Cluster(managers, workers, size)
             cluster.wait_for_others = barrier.wait
             cluster.measure()
+            cluster.add_deferred_work()
             barrier.wait()
             return cluster.costs
 
@@ -232,7 +253,7 @@ def raise_file_limit() -> None:
 def compare(sizes: list[str]) -> None:
     for (few, small), (many, large) in itertools.pairwise([(size, measure_at_once(size)) for size in sizes]):
         for step, seconds in large.items():
-            print("%s to %s workers, %-40s %5.2f times the CPU" % (
+            print("%s to %s workers, %-45s %5.2f times the CPU" % (
                 few, many, step + ":", seconds / max(small[step], 0.01)))
 
 
