@@ -145,9 +145,13 @@ Result<Image> LocalImageStore::find(const std::string& reference) const {
   if (!id) return id.refusal();
   if (auto usable = index->check_usable(*id); !usable) return usable.refusal();
   const References& all = index->references;
-  LayerSizes sizes;
+  const auto last = last_found_.get();
+  const bool is_same = last->image_id == *id && last->index.lock() == index;
+  LayerSizes sizes = is_same ? last->sizes : LayerSizes{};
   Image image = view(*index, *index->documents.at(*id),
                      {all.names_of(*id), all.digests_of(*id), all.is_intermediate(*id)}, sizes);
+  std::erase_if(sizes, [](const auto& layer) { return layer.second == 0; });  // its file may have been unreadable
+  if (!is_same) last_found_.set({index, *id, std::move(sizes)});
   const Result<Reference> name = parse_tagged_reference(reference);
   if (const auto named = name ? all.named.find(name->text()) : all.named.end(); named != all.named.end())
     if (const auto at = parse_rfc3339(named->second)) image.named_at = *at;

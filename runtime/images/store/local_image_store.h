@@ -76,6 +76,13 @@ class LocalImageStore final : public ImageStore {
 
   const Options options_;
   Published<RegistrySettings> registries_;
+  // Of the last find(), because each start of a container finds its image several times. Any thread may replace it.
+  struct FoundSizes {
+    std::weak_ptr<const ImageIndex> index;
+    std::string image_id;
+    LayerSizes sizes;
+  };
+  mutable Published<FoundSizes> last_found_{FoundSizes{}};
   std::unique_ptr<Content> content_;
   std::stop_source ending_;
   SharedPulls pulls_;
