@@ -4,6 +4,7 @@ import json
 import os
 import re
 import subprocess
+import time
 import unittest
 from typing import Any
 
@@ -81,7 +82,8 @@ class CanaryTest(unittest.TestCase):
         self.assertRegex(node.skein("why", "web"),
                          r"rolled back automatically at .*, after its canary failed \(" + FIGURES)
         self.assertRegex(node.docker("service", "inspect", "--pretty", "web"), FIGURES)
-        self.assertRegex(node.docker("events", "--since", "1", "--until", "0s", "--filter", "type=service"),
+        now = "%.6f" % time.time()  # the client rounds "0s" down to a whole second
+        self.assertRegex(node.docker("events", "--since", "1", "--until", now, "--filter", "type=service"),
                          "canary=canary failed: " + FIGURES)
 
     def test_the_deployment_of_a_stack_fails(self) -> None:

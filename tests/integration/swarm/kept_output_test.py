@@ -2,12 +2,18 @@
 import glob
 import os
 import subprocess
+import time
 import unittest
 
 import shell_image
 from lab import Lab, binary, wait_until
 
 ON_TWO = ("--constraint", "node.hostname==node2")
+
+
+def now():
+    """For --since. The docker client rounds "0s" down to a whole second."""
+    return "%.6f" % time.time()
 
 
 class KeptOutputTest(unittest.TestCase):
@@ -68,7 +74,7 @@ class KeptOutputTest(unittest.TestCase):
             self.assertEqual((client("service", "logs", "backup"), one.stderr),
                              (prefix + "begun", prefix + "disk full\n"))
             self.assertRegex(client("service", "logs", "near"), r"^near\.1\.\w{12}@node1    \| near and full$")
-            self.assertEqual(client("service", "logs", "--since", "0s", "backup"), "")
+            self.assertEqual(client("service", "logs", "--since", now(), "backup"), "")
         self.assertEqual(one.skein("service", "logs", "--raw", "--grep", "^b.g.n$", "backup") + one.stderr, "begun")
         self.assertEqual((one.skein("stack", "logs", "--raw", "--grep", "(?i)FULL", "shop"), one.stderr),
                          ("near and full", "disk full\n"))
@@ -143,7 +149,7 @@ class KeptOutputTest(unittest.TestCase):
         self.restart_two()
         self.assertEqual((self.logs("rare", status=1), self.kept()), ("", []))
         self.assertIn("--output-keep-age", one.stderr)
-        self.assertEqual(self.logs("--since", "0s", "rare") + one.stderr, "")
+        self.assertEqual(self.logs("--since", now(), "rare") + one.stderr, "")
 
     def test_output_is_not_kept_if_that_is_turned_off_nor_after_a_cleanup(self):
         self.start()
