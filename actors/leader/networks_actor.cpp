@@ -26,6 +26,12 @@ constexpr std::chrono::minutes kLookAtKeys{10};
 // nodes is followed by a pause, in which changes gather. It is repeated until half of those nodes have confirmed.
 constexpr std::size_t kNodesOfALargeRound = 10;
 constexpr std::chrono::nanoseconds kPauseForANode = std::chrono::microseconds{500};
+// The limit of these pauses grows with the round. With a fixed one, a busy leader's messages would grow with the square
+// of the cluster's size. A failed node or task lowers it, because the other nodes still send connections there.
+constexpr std::chrono::nanoseconds kPausesMaxForANode = std::chrono::milliseconds{5};
+constexpr std::chrono::nanoseconds kPausesMaxOfAFew = std::chrono::milliseconds{500};
+constexpr std::chrono::nanoseconds kPausesMaxOfAll = std::chrono::seconds{10};
+constexpr std::chrono::nanoseconds kPausesMaxAfterAFailure = std::chrono::milliseconds{1500};
 // A join makes every node replace its rules that list all nodes. After a large round with joins, further ones gather.
 constexpr std::chrono::nanoseconds kJoinsPauseForANode = std::chrono::milliseconds{5};
 
@@ -82,9 +88,12 @@ void follow_network(Self self, const NetworkPtr& network, bool removed) {
 
 bool is_down(const Node& node) { return node.status().state() == NodeStatus::DOWN; }  // nobody waits for it
 
+void shorten_pauses(NetworksState& state) { state.pauses_max = std::min(state.pauses_max, kPausesMaxAfterAFailure); }
+
 void follow_node(Self self, const NodePtr& now, bool removed) {
   NetworksState& state = self->state;
   const Node& node = *now;
+  if (is_down(node) || node.status().state() == NodeStatus::DISCONNECTED) shorten_pauses(state);
   if (removed) {
     follow_attached(self, node.id(), {});
     hold(self, node.id(), {});
@@ -111,6 +120,7 @@ void follow_service(Self self, const Service& service, bool removed) {
 
 void follow_task(Self self, const Task& task, const SpecPtr& spec, bool removed) {
   if (task.networks().empty()) return;
+  if (task.desired() == TASK_RUNNING && is_terminal(task.status().state())) shorten_pauses(self->state);
   hold(self, task.id(), removed ? Addresses{} : plan::addresses_of(task));
   if (removed || !spec) return self->state.news.task_gone(task.id());
   self->state.news.task_is(task, *spec);
@@ -156,20 +166,15 @@ void tell(Self self, plan::NetworkTelling telling) {
     for (const std::string& node_id : telling.node_ids) self->send(state.listeners.at(node_id), NetworksTold{message});
 }
 
-// Rounds must not take all the time of a leader that is behind. A task is to be known as stopping within kDrainLease.
-std::chrono::nanoseconds longest_pauses(std::size_t round_nodes) {
-  using std::chrono::milliseconds;
-  return std::clamp(milliseconds{2} * static_cast<int>(round_nodes), milliseconds{500}, milliseconds{1500});
-}
-
 // False: the next round may begin.
 bool pause_after_round(Self self) {
   NetworksState& state = self->state;
-  const std::chrono::nanoseconds left{state.pauses_end_ns - state.args.world->clock->steady_ns()};
+  const auto left = state.pauses_max - std::chrono::nanoseconds{state.args.world->clock->steady_ns() - state.round_ns};
   if (state.round_nodes < kNodesOfALargeRound || left.count() <= 0) return false;
   if (state.confirmations.nodes_behind() <= state.round_nodes / 2) return false;
   state.tell_queued = true;
-  self->delayed_send(self, std::min(kPauseForANode * static_cast<int>(state.round_nodes), left), TellNodes{});
+  const auto pause = kPauseForANode * static_cast<int>(state.round_nodes);
+  self->delayed_send(self, std::min({pause, left, kPausesMaxAfterAFailure}), TellNodes{});
   return true;
 }
 
@@ -186,10 +191,12 @@ void tell_nodes(Self self) {
     tell(self, std::move(telling));
   }
   for (const NetworkListener& node : std::exchange(state.await_round, {})) self->send(node, NetworksTold{});
-  state.pauses_end_ns = now_ns + longest_pauses(state.round_nodes).count();
+  state.round_ns = now_ns;
+  state.pauses_max =
+      std::clamp(kPausesMaxForANode * static_cast<int>(state.round_nodes), kPausesMaxOfAFew, kPausesMaxOfAll);
   if (had_joins && !state.news.has_joins() && state.round_nodes >= kNodesOfALargeRound)
     state.joins_pause_end_ns = now_ns + kJoinsPauseForANode.count() * static_cast<std::int64_t>(state.round_nodes);
-  state.told = state.index;
+  begin_drain_leases(self, std::exchange(state.told, state.index));
   look_at_leases(self);
   pause_after_round(self);
 }
@@ -254,11 +261,7 @@ NetworksActor::behavior_type networks(Self self, const NetworksArgs& args) {
         self->state.confirmations.confirmed(message.node_id, message.index);
         look_at_leases(self);
       },
-      [self](const DrainTask& task) {
-        const std::int64_t lease = std::chrono::nanoseconds{kDrainLease}.count();
-        self->state.draining.insert({task.index, {task, self->state.args.world->clock->now().ns + lease}});
-        look_at_leases(self);
-      },
+      [self](const DrainTask& task) { add_draining(self, task); },
       [self](const AttachContainers& all) { attach_all(self, all); },
       [self](TellNodes) { tell_nodes(self); },
       [self](LookAtKeys) {

@@ -31,7 +31,7 @@ class local_actor;
 
 namespace skein {
 
-// How long a silent node can keep a task from being stopped. Docker waits as long always.
+// How long after it was told a silent node can keep a task from being stopped. Docker waits as long always.
 inline constexpr std::chrono::seconds kDrainLease{2};
 
 struct NetworksArgs {

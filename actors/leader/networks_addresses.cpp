@@ -52,6 +52,10 @@ void release_drained(Self self, std::uint64_t known) {
     self->send(at->second.task.listener, TaskDrained{at->second.task.task_id});
 }
 
+std::int64_t end_of_new_lease(const NetworksState& state) {
+  return state.args.world->clock->now().ns + std::chrono::nanoseconds{kDrainLease}.count();
+}
+
 }  // namespace
 
 void assign(Self self, const AssignOnNetworks& request) {
@@ -117,12 +121,27 @@ void hold_node_address(Self self, const Node& node) {
   if (state.book.fits(ingress, node.ingress_address())) hold(self, node.id(), {{ingress, node.ingress_address()}});
 }
 
+void add_draining(Self self, const DrainTask& task) {
+  NetworksState& state = self->state;
+  const auto lease_over_ns = task.index <= state.told ? std::optional{end_of_new_lease(state)} : std::nullopt;
+  state.draining.insert({task.index, {task, lease_over_ns}});
+  look_at_leases(self);
+}
+
+void begin_drain_leases(Self self, std::uint64_t told_before) {
+  NetworksState& state = self->state;
+  const std::int64_t over_ns = end_of_new_lease(state);
+  for (auto at = state.draining.upper_bound(told_before); at != state.draining.end() && at->first <= state.told; ++at)
+    at->second.lease_over_ns = over_ns;
+}
+
 void end_drain_leases(Self self) {
   const std::int64_t now_ns = self->state.args.world->clock->now().ns;
   std::erase_if(self->state.draining, [&](const auto& each) {
     const Draining& one = each.second;
-    if (one.lease_over_ns <= now_ns) self->send(one.task.listener, TaskDrained{one.task.task_id});
-    return one.lease_over_ns <= now_ns;
+    const bool is_over = one.lease_over_ns && *one.lease_over_ns <= now_ns;
+    if (is_over) self->send(one.task.listener, TaskDrained{one.task.task_id});
+    return is_over;
   });
 }
 

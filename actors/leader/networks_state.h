@@ -7,9 +7,11 @@
 #pragma once
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -25,7 +27,7 @@ namespace skein::networks_actor {
 
 struct Draining {
   DrainTask task;
-  std::int64_t lease_over_ns = 0;
+  std::optional<std::int64_t> lease_over_ns;  // none until the nodes have been told
 };
 
 struct NetworksState {
@@ -46,8 +48,9 @@ struct NetworksState {
   std::set<std::string> unaddressed;                               // nodes that wait for an ingress address
   std::map<std::string, std::vector<AttachContainers>> postponed;  // by node: until the chosen address is free
   std::size_t round_nodes = 0;                                     // that the last round of messages went to
-  std::int64_t pauses_end_ns = 0;       // after that round, at the latest; by the steady clock
-  std::int64_t joins_pause_end_ns = 0;  // likewise; until then, nodes that join are not announced
+  std::int64_t round_ns = 0;                                       // its time, by the steady clock
+  std::chrono::nanoseconds pauses_max{};                           // the limit of all pauses after it
+  std::int64_t joins_pause_end_ns = 0;  // by the steady clock; until then, nodes that join are not announced
   bool tell_queued = false;
   bool look_queued = false;
 };
@@ -63,7 +66,9 @@ void hold(Self self, const std::string& holder, const Addresses& addresses);  //
 void address_node(Self self, const Node& node);
 void hold_node_address(Self self, const Node& node);
 void look_at_leases(Self self);
-void end_drain_leases(Self self);  // visits all draining tasks, so only the timer calls it
+void add_draining(Self self, const DrainTask& task);
+void begin_drain_leases(Self self, std::uint64_t told_before);  // after a round
+void end_drain_leases(Self self);                               // visits all draining tasks, so only the timer calls it
 
 // ---- networks_attached.cpp -----------------------------------------------------------------------------------------
 

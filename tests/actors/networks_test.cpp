@@ -1,6 +1,7 @@
 // Addresses and networks by way of the whole manager: who gets which address, why not, and when it comes back.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <caf/send.hpp>
 #include <deque>
 #include <set>
@@ -238,15 +239,30 @@ class NetworkRoundsTest : public NetworksTest {
  protected:
   using Counts = std::vector<int>;
 
-  void publish_three_with(std::size_t workers) {
+  void join(std::size_t workers) {
     while (agents.size() < workers) agents.emplace_back(node, "worker" + std::to_string(agents.size()));
-    node.actors.pass(std::chrono::seconds{2});
+    wait_for_all_rounds();
+  }
+  void wait_for_all_rounds() {
+    node.actors.pass(std::chrono::seconds{8});
     agents.front().sent.clear();
+  }
+  void publish_three_with(std::size_t workers) {
+    join(workers);
     for (const char* name : {"a", "b", "c"})
       node.create(name, [](ServiceSpec& spec) {
         replicas(spec, 0);
         spec.mutable_endpoint()->add_ports()->set_target_port(80);
       });
+  }
+  std::string run_web_on_the_first_of(std::size_t workers) {
+    join(workers);
+    const std::string web = node.create("web", [](ServiceSpec& spec) {
+      spec.mutable_task()->mutable_placement()->add_constraints("node.id==worker0");
+      spec.mutable_endpoint()->add_ports()->set_target_port(80);
+    });
+    wait_for_all_rounds();
+    return web;
   }
   // The number of services in each message about networks that a worker has got, after so much more time.
   Counts services_after(int milliseconds) {
@@ -302,9 +318,41 @@ TEST_F(NetworkRoundsTest, OnlyTasksWithNetworksWaitForTheNextRound) {
 }
 
 TEST_F(NetworkRoundsTest, HundredsOfNodesThatDoNotConfirmDelayChangesForLonger) {
-  publish_three_with(300);
-  EXPECT_EQ(services_after(560), Counts{1});
-  EXPECT_EQ(services_after(150), (Counts{1, 2}));
+  publish_three_with(400);
+  EXPECT_EQ(services_after(1900), Counts{1});
+  EXPECT_EQ(services_after(200), (Counts{1, 2}));
+}
+
+TEST_F(NetworkRoundsTest, ANodeThatIsDownShortensALongPause) {
+  publish_three_with(400);
+  caf::anon_send(agents.back().session, LeaveSwarm{});
+  EXPECT_EQ(services_after(1400), Counts{1});
+  EXPECT_EQ(services_after(200), (Counts{1, 2}));
+}
+
+TEST_F(NetworkRoundsTest, ATaskThatFailsShortensALongPause) {
+  run_web_on_the_first_of(400);
+  publish_three_with(400);
+  agents.front().executor.exit(node.tasks(TASK_RUNNING).at(0)->id(), 1);
+  EXPECT_EQ(services_after(1400), Counts{1});
+  EXPECT_EQ(services_after(200), (Counts{1, 2}));
+}
+
+TEST_F(NetworkRoundsTest, NodesHaveTwoSecondsFromTheirMessageBeforeATaskStops) {
+  const std::string web = run_web_on_the_first_of(300);
+  ASSERT_EQ(node.tasks(TASK_RUNNING).size(), 1U);
+  publish_three_with(300);  // begins a pause
+  ASSERT_EQ(node.update(web, [](ServiceSpec& spec) { replicas(spec, 0); }).code(), 0);
+  const auto milliseconds_until = [this](const auto& is_awaited) {
+    int passed = 0;
+    for (; passed < 10'000 && std::ranges::none_of(agents.front().sent, is_awaited); passed += 50) services_after(50);
+    return passed;
+  };
+  EXPECT_NEAR(milliseconds_until([](const auto& sent) { return !plan::network_changes_in(sent)->tasks().empty(); }),
+              1500, 100);
+  const int lease = milliseconds_until([](const auto& sent) { return !sent->assignments().update().empty(); });
+  EXPECT_GE(lease, 1950);
+  EXPECT_LE(lease, 2550);
 }
 
 TEST_F(NetworkRoundsTest, JoinsGatherEvenIfAllNodesConfirmAtOnce) {
