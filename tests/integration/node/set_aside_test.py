@@ -26,9 +26,11 @@ for _ in range(100):
     print("connected", flush=True)
 """
 # In place of conmon: while a file exists, kills the daemon that starts it for a container with the variable FATAL.
+# That daemon is not the parent, and the pid file may name the next one. config.json has a path with its process id.
 FATAL_CONMON = """#!/bin/sh
 for word; do [ "$last" = -b ] && bundle=$word; last=$word; done
-if [ -e %s ] && grep -q FATAL "$bundle/config.json"; then kill -9 "$(cat %s/skeind.pid)"; exit 1; fi
+daemon=$(grep -o '"/proc/[0-9]*/fd/' "$bundle/config.json" | tr -cd 0-9)
+if [ -e %s ] && grep -q FATAL "$bundle/config.json"; then kill -9 "$daemon"; exit 1; fi
 exec %s "$@"
 """
 
@@ -216,7 +218,7 @@ class SetAsideTest(unittest.TestCase):
     def test_tasks_that_end_the_daemon_twice_are_rejected_until_they_are_forced(self):
         conmon, flag = self.node.home + "/conmon", self.node.home + "/fatal"
         with open(conmon, "w", encoding="ascii") as script, open(flag, "w", encoding="ascii"):
-            script.write(FATAL_CONMON % (flag, self.node.exec_root, shutil.which("conmon")))
+            script.write(FATAL_CONMON % (flag, shutil.which("conmon")))
         os.chmod(conmon, 0o755)
         self.node.stop()
         self.node.wrapper = ["env", "PATH=%s:%s" % (self.node.home, os.environ["PATH"])]
