@@ -1,7 +1,7 @@
 // Routes, routing rules, neighbours and forwarding entries of one network namespace, over rtnetlink.
 //
-// All writes can be repeated. Interfaces are named, so the calling thread must be in the namespace in which this was
-// opened. Only permanent neighbours and static forwarding entries are seen: what the kernel learns is its own affair.
+// All writes can be repeated. Bound to the namespace of the thread that opened it. Only permanent neighbours and static
+// forwarding entries are listed, not those that the kernel learns.
 #pragma once
 #include <set>
 #include <string>
