@@ -51,7 +51,7 @@ Result<IpPrefix> free_ipv6_subnet(const std::vector<std::string>& used, const st
       "could not find an available, non-overlapping IPv6 address pool among the defaults to assign to the network");
 }
 
-// Checks the subnet that the user has given, and that its gateway, range and reserved addresses are in it.
+// Checks the subnet that the user has given, and that its gateway and range are in it.
 Result<void> check_config(const SubnetFacts& facts, IpamConfig& config) {
   const auto subnet = IpPrefix::parse(config.subnet());
   if (!subnet) return Refusal{Errc::invalid, "invalid subnet " + config.subnet() + ": invalid CIDR block notation"};
@@ -162,6 +162,23 @@ Result<void> choose_subnets(const SubnetFacts& facts, Network& network) {
     IpamConfig& config = *network.add_ipam();
     config.set_subnet(subnet->text());
     config.set_gateway(subnet->address(1).address_text());
+  }
+  return {};
+}
+
+Result<void> check_aux_addresses(const NetworkSpec& spec) {
+  for (const IpamConfig& config : spec.ipam()) {
+    const auto subnet = IpPrefix::parse(config.subnet());
+    if (!subnet) continue;  // choose_subnets() refuses an invalid one, and uses no entry without one
+    for (const Label& aux : config.aux_addresses()) {
+      const std::string pair = "(" + aux.key() + ":" + aux.value() + ")";
+      const auto address = IpPrefix::parse_address(aux.value());
+      if (!address)
+        return Refusal{Errc::invalid,
+                       "non parsable secondary ip address " + pair + " passed for network " + spec.name()};
+      if (!subnet->contains(*address))
+        return refused("auxiliary address: " + pair + " must belong to the master pool: " + subnet->network().text());
+    }
   }
   return {};
 }

@@ -21,6 +21,9 @@ struct SubnetFacts {
 // subnet of `unique_local`. Refused: subnets overlap, or the pool is used up.
 Result<void> choose_subnets(const SubnetFacts& facts, Network& network);
 
+// For new networks only: earlier releases have stored some that fail it, and their containers must still start.
+Result<void> check_aux_addresses(const NetworkSpec& spec);
+
 // Assigns the container an address of each family: the one it asks for, else the one it had before, else the lowest
 // free one. `taken`: addresses of others on this network, without prefix lengths.
 Result<void> choose_addresses(const Network& network, const std::set<std::string>& taken, TaskNetwork& attachment);

@@ -106,6 +106,12 @@ INSPECT = {
     "inspect: listed": """api '/containers/json?filters=%7B%22name%22:%5B%22full%22%5D%7D' |
         jq '.[0] | del(.Created, .Status, .Mounts)'""",
     "inspect: network": "docker network inspect net | jq '.[0]'",
+    # Each has its own subnet, because dockerd does not release that of a refused network. For an address that it cannot
+    # parse, dockerd answers 500 and Skein 400.
+    "inspect: auxiliary addresses": """for each in 1:10.7.9.5 2:router 3:10.7.3.5; do net=10.7.${each%:*}
+        post /networks/create '{"Name": "aux", "IPAM": {"Config": [{"Subnet": "'$net'.0/24", "Gateway": "'$net'.1",
+            "AuxiliaryAddresses": {"a": "'${each#*:}'"}}]}}' | grep -oE 'master pool|non parsable|^403$'
+        done; field aux IPAM.Config""",
     "inspect: volume": "docker volume inspect named | jq '.[0]'",
     "inspect: image": "docker image inspect sh:1 | jq '.[0]'",
     "inspect: failed start": """docker run --name failed sh:1 /nope >/dev/null 2>&1; echo $?
