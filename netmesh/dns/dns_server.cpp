@@ -9,6 +9,7 @@
 #include <cstring>
 
 #include "events/base/ascii.h"
+#include "netmesh/base/run_on_loop.h"
 #include "netmesh/dns/dns_message.h"
 #include "netmesh/plan/names.h"
 
@@ -55,7 +56,7 @@ struct DnsServer::Sandbox {
 };
 
 void DnsServer::know(std::shared_ptr<const DnsNames> names) {
-  loop_.post([this, names = std::move(names)] { names_ = names; });
+  run_on_loop(loop_, [&] { names_ = std::move(names); });
 }
 
 Result<DnsSockets> open_dns_sockets() {
@@ -85,8 +86,8 @@ void DnsServer::stop_listening() {
 }
 
 void DnsServer::change(const std::string& space, DnsAsker asker) {
-  loop_.post([this, space, asker = std::move(asker)] {
-    if (const auto found = sandboxes_.find(space); found != sandboxes_.end()) found->second->asker = asker;
+  run_on_loop(loop_, [&] {
+    if (const auto found = sandboxes_.find(space); found != sandboxes_.end()) found->second->asker = std::move(asker);
   });
 }
 

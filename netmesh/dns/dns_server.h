@@ -4,7 +4,7 @@
 // node's own namespace. What the swarm knows (dns_names.h) is answered from memory, shuffled, with a short life; the
 // rest is forwarded to the task's own nameservers or the node's, and fails for tasks without a way outside.
 // A sandbox must be left before it is removed: a socket keeps its namespace alive.
-// All functions are called from one thread.
+// All functions are called from one thread. know() and change() return when they are in effect.
 #pragma once
 #include <map>
 #include <memory>

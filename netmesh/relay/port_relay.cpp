@@ -1,8 +1,8 @@
 #include "netmesh/relay/port_relay.h"
 
-#include <future>
 #include <utility>
 
+#include "netmesh/base/run_on_loop.h"
 #include "netmesh/relay/relay_socket.h"
 
 namespace skein::mesh {
@@ -18,7 +18,7 @@ void PortRelay::open(const PortKey& key, int socket, const std::vector<Backend>&
 }
 
 void PortRelay::change(const PortKey& key, const std::vector<Backend>& backends) {
-  loop_.post([this, socket = sockets_.at(key), backends, is_stream = key.protocol == PortConfig::TCP] {
+  run_on_loop(loop_, [this, socket = sockets_.at(key), backends, is_stream = key.protocol == PortConfig::TCP] {
     targets_.at(socket)->all = backends;
     if (!is_stream) datagrams_.drop_strangers(socket);
   });
@@ -27,7 +27,7 @@ void PortRelay::change(const PortKey& key, const std::vector<Backend>& backends)
 void PortRelay::close(const PortKey& key) {
   const auto port = sockets_.extract(key);
   if (port.empty()) return;
-  run_on_loop([this, socket = port.mapped()] {
+  run_on_loop(loop_, [this, socket = port.mapped()] {
     streams_.close(socket);
     datagrams_.close(socket);
     targets_.erase(socket);
@@ -36,17 +36,8 @@ void PortRelay::close(const PortKey& key) {
 
 std::size_t PortRelay::connections() {
   std::size_t count = 0;
-  run_on_loop([&] { count = streams_.connections(); });
+  run_on_loop(loop_, [&] { count = streams_.connections(); });
   return count;
-}
-
-void PortRelay::run_on_loop(const EventLoop::Work& work) {
-  std::promise<void> done;
-  loop_.post([&] {
-    work();
-    done.set_value();
-  });
-  done.get_future().wait();
 }
 
 }  // namespace skein::mesh

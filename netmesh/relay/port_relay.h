@@ -28,8 +28,6 @@ class PortRelay {
   std::size_t connections();                                              // of TCP
 
  private:
-  void run_on_loop(const EventLoop::Work& work);  // and waits for it
-
   std::map<PortKey, int> sockets_;
   std::map<int, RelayTargetsPtr> targets_;  // this and the following are used on the loop's thread
   StreamRelay streams_;
