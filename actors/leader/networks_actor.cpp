@@ -26,12 +26,13 @@ constexpr std::chrono::minutes kLookAtKeys{10};
 // nodes is followed by a pause, in which changes gather. It is repeated until half of those nodes have confirmed.
 constexpr std::size_t kNodesOfALargeRound = 10;
 constexpr std::chrono::nanoseconds kPauseForANode = std::chrono::microseconds{500};
-// The limit of these pauses grows with the round. With a fixed one, a busy leader's messages would grow with the square
-// of the cluster's size. A failed node or task lowers it, because the other nodes still send connections there.
-constexpr std::chrono::nanoseconds kPausesMaxForANode = std::chrono::milliseconds{5};
-constexpr std::chrono::nanoseconds kPausesMaxOfAFew = std::chrono::milliseconds{500};
-constexpr std::chrono::nanoseconds kPausesMaxOfAll = std::chrono::seconds{10};
-constexpr std::chrono::nanoseconds kPausesMaxAfterAFailure = std::chrono::milliseconds{1500};
+// The limit for the sum of these pauses grows with the round's number of nodes. With a fixed limit, a busy leader's
+// messages would grow with the square of the cluster's size. The limit is lower after a node or task has failed,
+// because the other nodes send connections there until the next round.
+constexpr std::chrono::nanoseconds kPauseLimitForANode = std::chrono::milliseconds{5};
+constexpr std::chrono::nanoseconds kLowestPauseLimit = std::chrono::milliseconds{500};
+constexpr std::chrono::nanoseconds kHighestPauseLimit = std::chrono::seconds{10};
+constexpr std::chrono::nanoseconds kPauseLimitAfterAFailure = std::chrono::milliseconds{1500};
 // A join makes every node replace its rules that list all nodes. After a large round with joins, further ones gather.
 constexpr std::chrono::nanoseconds kJoinsPauseForANode = std::chrono::milliseconds{5};
 
@@ -88,7 +89,7 @@ void follow_network(Self self, const NetworkPtr& network, bool removed) {
 
 bool is_down(const Node& node) { return node.status().state() == NodeStatus::DOWN; }  // nobody waits for it
 
-void shorten_pauses(NetworksState& state) { state.pauses_max = std::min(state.pauses_max, kPausesMaxAfterAFailure); }
+void shorten_pauses(NetworksState& state) { state.pauses_max = std::min(state.pauses_max, kPauseLimitAfterAFailure); }
 
 void follow_node(Self self, const NodePtr& now, bool removed) {
   NetworksState& state = self->state;
@@ -174,7 +175,7 @@ bool pause_after_round(Self self) {
   if (state.confirmations.nodes_behind() <= state.round_nodes / 2) return false;
   state.tell_queued = true;
   const auto pause = kPauseForANode * static_cast<int>(state.round_nodes);
-  self->delayed_send(self, std::min({pause, left, kPausesMaxAfterAFailure}), TellNodes{});
+  self->delayed_send(self, std::min({pause, left, kPauseLimitAfterAFailure}), TellNodes{});
   return true;
 }
 
@@ -193,7 +194,7 @@ void tell_nodes(Self self) {
   for (const NetworkListener& node : std::exchange(state.await_round, {})) self->send(node, NetworksTold{});
   state.round_ns = now_ns;
   state.pauses_max =
-      std::clamp(kPausesMaxForANode * static_cast<int>(state.round_nodes), kPausesMaxOfAFew, kPausesMaxOfAll);
+      std::clamp(kPauseLimitForANode * static_cast<int>(state.round_nodes), kLowestPauseLimit, kHighestPauseLimit);
   if (had_joins && !state.news.has_joins() && state.round_nodes >= kNodesOfALargeRound)
     state.joins_pause_end_ns = now_ns + kJoinsPauseForANode.count() * static_cast<std::int64_t>(state.round_nodes);
   begin_drain_leases(self, std::exchange(state.told, state.index));

@@ -31,7 +31,7 @@ class local_actor;
 
 namespace skein {
 
-// How long after it was told a silent node can keep a task from being stopped. Docker waits as long always.
+// How long nodes have to confirm that a task is not serving, from the round that tells them. Docker always waits 2 s.
 inline constexpr std::chrono::seconds kDrainLease{2};
 
 struct NetworksArgs {

@@ -1,6 +1,6 @@
-// run_on_loop: has an event loop do some work, and waits for it. Threads: any but the loop's.
+// run_on_loop: runs work on an event loop's thread, and waits for it. Threads: any but the loop's.
 //
-// After post() alone, the loop may still handle a later packet first.
+// With post(), the loop may handle a packet that arrives after the call before it runs the work.
 #pragma once
 #include <future>
 

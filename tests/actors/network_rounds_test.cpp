@@ -13,7 +13,7 @@
 namespace skein::test {
 namespace {
 
-// Its workers confirm nothing by themselves.
+// The workers confirm a round only when a test tells them to.
 class NetworkRoundsTest : public testing::Test {
  protected:
   using Counts = std::vector<int>;

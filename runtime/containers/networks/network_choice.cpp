@@ -169,7 +169,7 @@ Result<void> choose_subnets(const SubnetFacts& facts, Network& network) {
 Result<void> check_aux_addresses(const NetworkSpec& spec) {
   for (const IpamConfig& config : spec.ipam()) {
     const auto subnet = IpPrefix::parse(config.subnet());
-    if (!subnet) continue;  // choose_subnets() refuses an invalid one, and uses no entry without one
+    if (!subnet) continue;  // choose_subnets() refuses an invalid subnet and ignores an empty one
     for (const Label& aux : config.aux_addresses()) {
       const std::string pair = "(" + aux.key() + ":" + aux.value() + ")";
       const auto address = IpPrefix::parse_address(aux.value());
