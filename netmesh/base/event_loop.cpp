@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <future>
 #include <utility>
 
 #include "events/base/check.h"
@@ -34,6 +35,16 @@ void EventLoop::post(Work work) {
     posted_.push_back(std::move(work));
   }
   ::eventfd_write(wake_, 1);
+}
+
+void EventLoop::post_and_wait(const Work& work) {
+  std::promise<void> done;
+  const std::future<void> is_done = done.get_future();
+  post([&] {
+    work();
+    done.set_value();
+  });
+  is_done.wait();
 }
 
 void EventLoop::watch(int socket, std::uint32_t events, Handler handler) {

@@ -28,6 +28,9 @@ class EventLoop {
   EventLoop& operator=(const EventLoop&) = delete;
 
   void post(Work work);
+  // Returns when the work is done. With post(), the loop may first handle a packet that arrives after the call.
+  // Any thread but the loop's.
+  void post_and_wait(const Work& work);
   void watch(int socket, std::uint32_t events, Handler handler);  // replaces what the socket was watched for
   void forget(int socket);                                        // and closes it
   Timer after(std::chrono::milliseconds pause, Work work);

@@ -9,7 +9,6 @@
 #include <cstring>
 
 #include "events/base/ascii.h"
-#include "netmesh/base/run_on_loop.h"
 #include "netmesh/dns/dns_message.h"
 #include "netmesh/plan/names.h"
 
@@ -56,7 +55,7 @@ struct DnsServer::Sandbox {
 };
 
 void DnsServer::know(std::shared_ptr<const DnsNames> names) {
-  run_on_loop(loop_, [&] { names_ = std::move(names); });
+  loop_.post_and_wait([&] { names_ = std::move(names); });
 }
 
 Result<DnsSockets> open_dns_sockets() {
@@ -86,7 +85,7 @@ void DnsServer::stop_listening() {
 }
 
 void DnsServer::change(const std::string& space, DnsAsker asker) {
-  run_on_loop(loop_, [&] {
+  loop_.post_and_wait([&] {
     if (const auto found = sandboxes_.find(space); found != sandboxes_.end()) found->second->asker = std::move(asker);
   });
 }

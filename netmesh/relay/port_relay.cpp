@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "netmesh/base/run_on_loop.h"
 #include "netmesh/relay/relay_socket.h"
 
 namespace skein::mesh {
@@ -18,7 +17,7 @@ void PortRelay::open(const PortKey& key, int socket, const std::vector<Backend>&
 }
 
 void PortRelay::change(const PortKey& key, const std::vector<Backend>& backends) {
-  run_on_loop(loop_, [this, socket = sockets_.at(key), backends, is_stream = key.protocol == PortConfig::TCP] {
+  loop_.post_and_wait([this, socket = sockets_.at(key), backends, is_stream = key.protocol == PortConfig::TCP] {
     targets_.at(socket)->all = backends;
     if (!is_stream) datagrams_.drop_strangers(socket);
   });
@@ -27,7 +26,7 @@ void PortRelay::change(const PortKey& key, const std::vector<Backend>& backends)
 void PortRelay::close(const PortKey& key) {
   const auto port = sockets_.extract(key);
   if (port.empty()) return;
-  run_on_loop(loop_, [this, socket = port.mapped()] {
+  loop_.post_and_wait([this, socket = port.mapped()] {
     streams_.close(socket);
     datagrams_.close(socket);
     targets_.erase(socket);
@@ -36,7 +35,7 @@ void PortRelay::close(const PortKey& key) {
 
 std::size_t PortRelay::connections() {
   std::size_t count = 0;
-  run_on_loop(loop_, [&] { count = streams_.connections(); });
+  loop_.post_and_wait([&] { count = streams_.connections(); });
   return count;
 }
 
