@@ -22,19 +22,6 @@ namespace networks_actor {
 namespace {
 
 constexpr std::chrono::minutes kLookAtKeys{10};
-// A message and its confirmation cost both ends much more than a further change in it. So a round that reaches many
-// nodes is followed by a pause, in which changes gather. It is repeated until half of those nodes have confirmed.
-constexpr std::size_t kNodesOfALargeRound = 10;
-constexpr std::chrono::nanoseconds kPauseForANode = std::chrono::microseconds{500};
-// The limit for the sum of these pauses grows with the round's number of nodes. With a fixed limit, a busy leader's
-// messages would grow with the square of the cluster's size. The limit is lower after a node or task has failed,
-// because the other nodes send connections there until the next round.
-constexpr std::chrono::nanoseconds kPauseLimitForANode = std::chrono::milliseconds{5};
-constexpr std::chrono::nanoseconds kLowestPauseLimit = std::chrono::milliseconds{500};
-constexpr std::chrono::nanoseconds kHighestPauseLimit = std::chrono::seconds{10};
-constexpr std::chrono::nanoseconds kPauseLimitAfterAFailure = std::chrono::milliseconds{1500};
-// A join makes every node replace its rules that list all nodes. After a large round with joins, further ones gather.
-constexpr std::chrono::nanoseconds kJoinsPauseForANode = std::chrono::milliseconds{5};
 
 // ---- keys of encrypted networks ------------------------------------------------------------------------------------
 
@@ -89,12 +76,18 @@ void follow_network(Self self, const NetworkPtr& network, bool removed) {
 
 bool is_down(const Node& node) { return node.status().state() == NodeStatus::DOWN; }  // nobody waits for it
 
-void shorten_pauses(NetworksState& state) { state.pauses_max = std::min(state.pauses_max, kPauseLimitAfterAFailure); }
+bool is_unreachable(const Node& node) { return is_down(node) || node.status().state() == NodeStatus::DISCONNECTED; }
+
+bool has_just_failed(const NetworksState& state, const Node& node) {
+  const auto before = state.nodes.find(node.id());
+  return is_unreachable(node) && before != state.nodes.end() &&
+         before->second->status().state() != node.status().state();
+}
 
 void follow_node(Self self, const NodePtr& now, bool removed) {
   NetworksState& state = self->state;
   const Node& node = *now;
-  if (is_down(node) || node.status().state() == NodeStatus::DISCONNECTED) shorten_pauses(state);
+  if (has_just_failed(state, node)) state.pacing.note_failure();
   if (removed) {
     follow_attached(self, node.id(), {});
     hold(self, node.id(), {});
@@ -121,7 +114,8 @@ void follow_service(Self self, const Service& service, bool removed) {
 
 void follow_task(Self self, const Task& task, const SpecPtr& spec, bool removed) {
   if (task.networks().empty()) return;
-  if (task.desired() == TASK_RUNNING && is_terminal(task.status().state())) shorten_pauses(self->state);
+  self->state.pacing.task_changed();
+  if (task.desired() == TASK_RUNNING && is_terminal(task.status().state())) self->state.pacing.note_failure();
   hold(self, task.id(), removed ? Addresses{} : plan::addresses_of(task));
   if (removed || !spec) return self->state.news.task_gone(task.id());
   self->state.news.task_is(task, *spec);
@@ -170,12 +164,11 @@ void tell(Self self, plan::NetworkTelling telling) {
 // False: the next round may begin.
 bool pause_after_round(Self self) {
   NetworksState& state = self->state;
-  const auto left = state.pauses_max - std::chrono::nanoseconds{state.args.world->clock->steady_ns() - state.round_ns};
-  if (state.round_nodes < kNodesOfALargeRound || left.count() <= 0) return false;
-  if (state.confirmations.nodes_behind() <= state.round_nodes / 2) return false;
+  const auto pause =
+      state.pacing.next_pause(state.confirmations.unconfirmed_in_round(), state.args.world->clock->steady_ns());
+  if (!pause) return false;
   state.tell_queued = true;
-  const auto pause = kPauseForANode * static_cast<int>(state.round_nodes);
-  self->delayed_send(self, std::min({pause, left, kPauseLimitAfterAFailure}), TellNodes{});
+  self->delayed_send(self, *pause, TellNodes{});
   return true;
 }
 
@@ -183,20 +176,17 @@ void tell_nodes(Self self) {
   NetworksState& state = self->state;
   state.tell_queued = false;
   if (pause_after_round(self)) return;
-  state.round_nodes = 0;
   const std::int64_t now_ns = state.args.world->clock->steady_ns();
   const bool had_joins = state.news.has_joins();
-  state.news.hold_joins(now_ns < state.joins_pause_end_ns);
+  state.news.hold_joins(state.pacing.holds_joins(now_ns));
+  state.confirmations.begin_round();
+  std::size_t nodes = 0;
   for (plan::NetworkTelling& telling : state.news.take()) {
-    state.round_nodes += telling.node_ids.size();
+    nodes += telling.node_ids.size();
     tell(self, std::move(telling));
   }
   for (const NetworkListener& node : std::exchange(state.await_round, {})) self->send(node, NetworksTold{});
-  state.round_ns = now_ns;
-  state.pauses_max =
-      std::clamp(kPauseLimitForANode * static_cast<int>(state.round_nodes), kLowestPauseLimit, kHighestPauseLimit);
-  if (had_joins && !state.news.has_joins() && state.round_nodes >= kNodesOfALargeRound)
-    state.joins_pause_end_ns = now_ns + kJoinsPauseForANode.count() * static_cast<std::int64_t>(state.round_nodes);
+  state.pacing.round_sent(nodes, had_joins && !state.news.has_joins(), now_ns);
   begin_drain_leases(self, std::exchange(state.told, state.index));
   look_at_leases(self);
   pause_after_round(self);

@@ -7,8 +7,6 @@
 #pragma once
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
-#include <chrono>
-#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -21,6 +19,7 @@
 #include "actors/plan/network/attached_names.h"
 #include "actors/plan/network/confirmations.h"
 #include "actors/plan/network/network_updates.h"
+#include "actors/plan/network/round_pacing.h"
 #include "events/base/indexed_id_map.h"
 
 namespace skein::networks_actor {
@@ -36,6 +35,7 @@ struct NetworksState {
   plan::AddressBook book;
   plan::NetworkUpdates news;
   plan::Confirmations confirmations;
+  plan::RoundPacing pacing;
   ClusterPtr cluster;
   IndexedIdMap<NetworkListener> listeners;  // by node
   std::vector<NetworkListener> await_round;
@@ -47,10 +47,6 @@ struct NetworksState {
   std::map<std::string, NodePtr> nodes;
   std::set<std::string> unaddressed;                               // nodes that wait for an ingress address
   std::map<std::string, std::vector<AttachContainers>> postponed;  // by node: until the chosen address is free
-  std::size_t round_nodes = 0;                                     // that the last round of messages went to
-  std::int64_t round_ns = 0;                                       // its time, by the steady clock
-  std::chrono::nanoseconds pauses_max{};                           // the limit of all pauses after it
-  std::int64_t joins_pause_end_ns = 0;  // by the steady clock; until then, nodes that join are not announced
   bool tell_queued = false;
   bool look_queued = false;
 };

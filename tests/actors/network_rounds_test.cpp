@@ -81,6 +81,21 @@ TEST_F(NetworkRoundsTest, NodesThatDoNotConfirmDelayChangesForHalfASecond) {
   EXPECT_EQ(services_after(150), (Counts{1, 2}));
 }
 
+TEST_F(NetworkRoundsTest, QuickChangesOfTasksGatherEvenIfAllNodesConfirmAtOnce) {
+  const std::string web = run_web_on_the_first_of(100);
+  for (std::uint64_t step = 1; step <= 40; ++step) {
+    ASSERT_EQ(node.update(web, [step](ServiceSpec& spec) { replicas(spec, 10 * step); }).code(), 0);
+    services_after(10);
+    for (const TestAgent& agent : agents) caf::anon_send(agent.session, MeshIsTrue{index});
+  }
+  EXPECT_EQ(services_after(0).size(), 1U);
+  for (int step = 0; step < 10; ++step) {
+    services_after(100);
+    for (const TestAgent& agent : agents) caf::anon_send(agent.session, MeshIsTrue{index});
+  }
+  EXPECT_EQ(node.tasks(TASK_RUNNING).size(), 400U);
+}
+
 TEST_F(NetworkRoundsTest, OnlyTasksWithNetworksWaitForTheNextRound) {
   publish_three_with(12);
   node.create("plain", [](ServiceSpec& spec) { spec.mutable_global(); });
@@ -110,6 +125,15 @@ TEST_F(NetworkRoundsTest, ANodeThatIsDownShortensALongPause) {
   publish_three_with(400);
   caf::anon_send(agents.back().session, LeaveSwarm{});
   EXPECT_EQ(services_after(1400), Counts{1});
+  EXPECT_EQ(services_after(200), (Counts{1, 2}));
+}
+
+TEST_F(NetworkRoundsTest, ANodeThatWasDownBeforeDoesNotShortenAPause) {
+  join(401);
+  caf::anon_send(agents.back().session, LeaveSwarm{});
+  publish_three_with(401);
+  node.update_node("worker400", [](NodeSpec& spec) { spec.set_availability(NodeSpec::DRAIN); });
+  EXPECT_EQ(services_after(1900), Counts{1});
   EXPECT_EQ(services_after(200), (Counts{1, 2}));
 }
 

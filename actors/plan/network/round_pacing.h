@@ -1,0 +1,34 @@
+// RoundPacing: when the leader may send the next round of network messages (network_updates.h).
+//
+// A message and its confirmation cost both ends much more than a further change in it. So a round that reaches many
+// nodes is followed by a pause, in which changes gather. The pause is repeated, up to a limit, while most of those
+// nodes have not confirmed, or while tasks change quickly. Pure; times are those of the steady clock.
+#pragma once
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+
+namespace skein::plan {
+
+class RoundPacing {
+ public:
+  void round_sent(std::size_t nodes, bool announced_joins, std::int64_t now_ns);
+  void task_changed() { ++task_changes_; }
+  // Of a node or a task. Lowers the limit, because the other nodes send connections there until the next round.
+  void note_failure();
+
+  // For a call after a round, and after each pause. `unconfirmed`: nodes of that round. nullopt: the next may begin.
+  std::optional<std::chrono::nanoseconds> next_pause(std::size_t unconfirmed, std::int64_t now_ns);
+  // A join makes every node replace its rules that list all nodes. After a large round with joins, further ones gather.
+  bool holds_joins(std::int64_t now_ns) const { return now_ns < joins_held_until_ns_; }
+
+ private:
+  std::size_t nodes_ = 0;             // of the last round
+  std::int64_t round_ns_ = 0;         // its time
+  std::chrono::nanoseconds limit_{};  // of all pauses after it
+  std::int64_t task_changes_ = 0;     // in the current pause
+  std::int64_t joins_held_until_ns_ = 0;
+};
+
+}  // namespace skein::plan
