@@ -22,23 +22,25 @@ constexpr std::chrono::nanoseconds kQuickChangeInterval = std::chrono::milliseco
 }  // namespace
 
 void RoundPacing::round_sent(std::size_t nodes, bool announced_joins, std::int64_t now_ns) {
-  const auto count = static_cast<std::int64_t>(nodes);
   nodes_ = nodes;
   round_ns_ = now_ns;
-  limit_ = std::clamp(kLimitForANode * count, kLowestLimit, kHighestLimit);
+  has_failure_ = false;
   task_changes_ = 0;
   if (announced_joins && nodes >= kNodesOfALargeRound)
-    joins_held_until_ns_ = now_ns + (kJoinsPauseForANode * count).count();
+    joins_held_until_ns_ = now_ns + (kJoinsPauseForANode * static_cast<std::int64_t>(nodes)).count();
 }
 
-void RoundPacing::note_failure() { limit_ = std::min(limit_, kLimitAfterAFailure); }
+std::chrono::nanoseconds RoundPacing::limit() const {
+  return std::clamp(kLimitForANode * static_cast<std::int64_t>(nodes_), kLowestLimit,
+                    has_failure_ ? kLimitAfterAFailure : kHighestLimit);
+}
 
 std::optional<std::chrono::nanoseconds> RoundPacing::next_pause(std::size_t unconfirmed, std::int64_t now_ns) {
-  const std::chrono::nanoseconds left = limit_ - std::chrono::nanoseconds{now_ns - round_ns_};
+  const std::chrono::nanoseconds left = limit() - std::chrono::nanoseconds{now_ns - round_ns_};
   if (nodes_ < kNodesOfALargeRound || left.count() <= 0) return std::nullopt;
   const auto pause = std::min(kPauseForANode * static_cast<std::int64_t>(nodes_), kLimitAfterAFailure);
   const bool tasks_change_quickly = kQuickChangeInterval * std::exchange(task_changes_, 0) >= pause;
-  if (unconfirmed <= nodes_ / 2 && !tasks_change_quickly) return std::nullopt;
+  if (unconfirmed <= nodes_ / 2 && (has_failure_ || !tasks_change_quickly)) return std::nullopt;
   return std::min(pause, left);
 }
 

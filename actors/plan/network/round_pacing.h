@@ -15,8 +15,9 @@ class RoundPacing {
  public:
   void round_sent(std::size_t nodes, bool announced_joins, std::int64_t now_ns);
   void task_changed() { ++task_changes_; }
-  // Of a node or a task. Lowers the limit, because the other nodes send connections there until the next round.
-  void note_failure();
+  // Of a node or a task. The other nodes send connections there until the next round. So that round has a lower limit,
+  // and does not wait for further changes.
+  void note_failure() { has_failure_ = true; }
 
   // For a call after a round, and after each pause. `unconfirmed`: nodes of that round. nullopt: the next may begin.
   std::optional<std::chrono::nanoseconds> next_pause(std::size_t unconfirmed, std::int64_t now_ns);
@@ -24,10 +25,12 @@ class RoundPacing {
   bool holds_joins(std::int64_t now_ns) const { return now_ns < joins_held_until_ns_; }
 
  private:
-  std::size_t nodes_ = 0;             // of the last round
-  std::int64_t round_ns_ = 0;         // its time
-  std::chrono::nanoseconds limit_{};  // of all pauses after it
-  std::int64_t task_changes_ = 0;     // in the current pause
+  std::chrono::nanoseconds limit() const;  // of all pauses after the last round
+
+  std::size_t nodes_ = 0;          // of the last round
+  std::int64_t round_ns_ = 0;      // its time
+  bool has_failure_ = false;       // since then
+  std::int64_t task_changes_ = 0;  // in the current pause
   std::int64_t joins_held_until_ns_ = 0;
 };
 

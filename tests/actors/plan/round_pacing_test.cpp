@@ -21,6 +21,7 @@ struct RoundLoad {
 std::int64_t milliseconds_of_pauses(const RoundLoad& load) {
   RoundPacing pacing;
   for (int earlier = 0; earlier < 10'000; ++earlier) pacing.task_changed();
+  pacing.note_failure();
   pacing.round_sent(load.nodes, false, 0);
   std::int64_t now_ms = 0, changes = 0;
   for (int pauses = 0; pauses < 1000; ++pauses) {
@@ -53,7 +54,11 @@ TEST(RoundPacingTest, TheFirstPauseWithoutQuickChangesIsTheLast) {
   EXPECT_EQ(milliseconds_of_pauses({.nodes = 1000, .changes_a_second = 5000, .changes_end_ms = 1000}), 1500);
 }
 
-TEST(RoundPacingTest, AFailureIsAnnouncedSoonWhateverTheLoad) {
+TEST(RoundPacingTest, AFailureDoesNotWaitForQuickChanges) {
+  EXPECT_EQ(milliseconds_of_pauses({.nodes = 100, .changes_a_second = 5000, .fails = true}), 50);
+}
+
+TEST(RoundPacingTest, AFailureLowersTheLimitForNodesThatDoNotConfirm) {
   for (const std::size_t nodes : {400U, 1000U, 5000U})
     EXPECT_EQ(
         milliseconds_of_pauses({.nodes = nodes, .confirm_after_ms = 60'000, .changes_a_second = 5000, .fails = true}),
