@@ -1,12 +1,15 @@
 // PackedFields: reads the fields of a serialised message in their order. It is for many small messages, because
 // protobuf's reader takes several times as long to begin with each. Groups, which proto3 lacks, count as damage.
 #pragma once
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
 namespace skein {
 
 struct PackedField {
+  std::uint64_t tag = 0;  // the number and the wire type
   std::uint64_t number = 0;
   std::uint64_t value = 0;  // of a number
   std::string_view text;    // of a text or a message
@@ -19,17 +22,17 @@ class PackedFields {
   // False at the end and at damage. Always inlined, so that the field stays in registers.
   [[gnu::always_inline]] bool next(PackedField& field) {
     if (rest_.empty()) return false;
-    const std::uint64_t tag = varint();
-    field = {tag >> 3, 0, {}};
+    const std::uint64_t tag = varint(kShortBytesMax);
+    field = {tag, tag >> 3, 0, {}};
     switch (tag & 7) {
       case 0:
-        field.value = varint();
+        field.value = varint(kLongBytesMax);
         break;
       case 1:
         take(sizeof(std::uint64_t));
         break;
       case 2:
-        field.text = take(varint());
+        field.text = take(varint(kShortBytesMax));
         break;
       case 5:
         take(sizeof(std::uint32_t));
@@ -40,26 +43,31 @@ class PackedFields {
     return !damaged_;
   }
   bool damaged() const { return damaged_; }
+  std::string_view rest() const { return rest_; }  // after the last field that next() gave
 
  private:
-  std::uint64_t varint() {
-    if (rest_.empty() || static_cast<unsigned char>(rest_.front()) >= 0x80) return long_varint();
+  static constexpr unsigned kShortBytesMax = 5, kLongBytesMax = 10;  // of a tag or a size, and of a number
+
+  [[gnu::always_inline]] std::uint64_t varint(unsigned bytes_max) {
+    if (rest_.empty() || static_cast<unsigned char>(rest_.front()) >= 0x80) return long_varint(bytes_max);
     const auto value = static_cast<unsigned char>(rest_.front());
     rest_.remove_prefix(1);
     return value;
   }
-  std::uint64_t long_varint() {
+  [[gnu::always_inline]] std::uint64_t long_varint(unsigned bytes_max) {
+    const std::size_t size = std::min<std::size_t>(rest_.size(), bytes_max);
     std::uint64_t value = 0;
-    for (unsigned shift = 0; shift < 64 && !rest_.empty(); shift += 7) {
-      const auto byte = static_cast<unsigned char>(rest_.front());
-      rest_.remove_prefix(1);
-      value |= std::uint64_t{byte & 0x7FU} << shift;
-      if (byte < 0x80) return value;
+    for (std::size_t at = 0; at < size; ++at) {
+      const auto byte = static_cast<unsigned char>(rest_[at]);
+      value |= std::uint64_t{byte & 0x7FU} << (7 * at);
+      if (byte >= 0x80) continue;
+      rest_.remove_prefix(at + 1);
+      return value;
     }
     damaged_ = true;
     return 0;
   }
-  std::string_view take(std::uint64_t size) {
+  [[gnu::always_inline]] std::string_view take(std::uint64_t size) {
     damaged_ |= size > rest_.size();
     if (damaged_) return {};
     const std::string_view taken = rest_.substr(0, size);

@@ -87,24 +87,14 @@ bool is_chained_to(std::string_view previous, std::string_view plain) {
   return view(record_digest(previous, plain.substr(kRecordHeadBytes))) == plain.substr(0, kDigestBytes);
 }
 
-// Clear() would free the origin of a record that is used again, and the parser would allocate it and its strings anew.
-// False: not parsed, or `canonical` may have no origin.
-static bool parse_keeping_origin(std::string_view canonical, Record& record) {
-  if (!record.has_origin()) return false;
-  Origin* const origin = record.unsafe_arena_release_origin();
-  origin->Clear();
-  record.Clear();
-  record.unsafe_arena_set_allocated_origin(origin);
-  return record.ParseFrom<Record::kMerge>(google::protobuf::StringPiece{canonical.data(), canonical.size()}) &&
-         !origin->principal().empty();
+bool complete_record(LogIndex index, std::string_view digest, Record& record) {
+  record.mutable_digest()->assign(digest);  // set_digest() would make a temporary string
+  return record.index() == index.value();
 }
 
 bool parse_record(LogIndex index, std::string_view digest, std::string_view canonical, Record& record) {
-  if (!parse_keeping_origin(canonical, record) &&
-      !record.ParseFromArray(canonical.data(), static_cast<int>(canonical.size())))
-    return false;
-  record.mutable_digest()->assign(digest);  // set_digest() would make a temporary string
-  return record.index() == index.value();
+  return record.ParseFromArray(canonical.data(), static_cast<int>(canonical.size())) &&
+         complete_record(index, digest, record);
 }
 
 RecordPtr decode_record(LogIndex index, std::string_view previous, std::string_view plain) {

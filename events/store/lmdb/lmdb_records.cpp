@@ -12,6 +12,7 @@
 #include "events/store/event_kinds.h"
 #include "events/store/lmdb/leaf_check.h"
 #include "events/store/lmdb/lmdb_codec.h"
+#include "events/store/record_parser.h"
 
 namespace skein {
 namespace {
@@ -159,11 +160,12 @@ Result<std::vector<RecordPtr>> LmdbRecords::read(const LmdbTxn& txn, LogIndex fr
 
 Result<std::size_t> LmdbRecords::scan(const LmdbTxn& txn, LogIndex from, ReadBounds bounds,
                                       const EventLog::RecordVisit& visit) const {
-  Record record;  // one for all, so its memory stays in the CPU's cache
+  RecordParser parser;
   const auto parse = [&](LogIndex index, std::string_view digest, std::string_view canonical) -> Result<void> {
-    if (!parse_record(index, digest, canonical, record)) return damaged(index, "the hash chain is broken");
-    Result<void> known = check_kinds(record);
-    if (known) visit(record);
+    Record* const record = parser.parse(canonical);
+    if (!record || !complete_record(index, digest, *record)) return damaged(index, "the hash chain is broken");
+    Result<void> known = check_kinds(*record);
+    if (known) visit(*record);
     return known;
   };
   return walk(txn, from, bounds, parse);

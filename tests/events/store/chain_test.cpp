@@ -51,24 +51,6 @@ TEST(Chain, ARecordOfAnySizeIsHashedAfterThePreviousDigest) {
     ASSERT_EQ(record_digest(previous, bytes), sha256(previous + bytes)) << bytes.size();
 }
 
-TEST(Chain, ARecordThatIsParsedAgainKeepsNothingOfItsOrigin) {
-  std::vector<Record> records(5, *RecordMaker{}.make(1));
-  records[0].clear_origin();
-  records[1].mutable_origin()->Clear();
-  records[2].mutable_origin()->set_principal("root");
-  records[3].mutable_origin()->set_principal("skein");
-  records[3].mutable_origin()->set_command_id("command");
-  records[3].mutable_origin()->mutable_cause();
-  records[4].mutable_origin()->clear_principal();
-  records[4].mutable_origin()->set_via("agent");
-  for (const Record& before : records)
-    for (const Record& record : records) {
-      Record parsed = before;
-      ASSERT_TRUE(parse_record(LogIndex{record.index()}, record.digest(), canonical(record), parsed));
-      EXPECT_EQ(parsed.SerializeAsString(), record.SerializeAsString());
-    }
-}
-
 TEST(Chain, Sha256IsTheStandards) {  // FIPS 180-4, example "abc"
   const std::string expected{
       "\xba\x78\x16\xbf\x8f\x01\xcf\xea\x41\x41\x40\xde\x5d\xae\x22\x23"
