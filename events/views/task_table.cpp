@@ -262,11 +262,12 @@ std::vector<TaskTable::Number> TaskTable::with_container(std::string_view id_pre
   return sorted(out);
 }
 
-void TaskTable::settle() {
+void TaskTable::settle(Packing packing) {
+  const bool packs = packing == Packing::always || size() > kDirtyLimit;
   for (const Number n : dirty_) {
     if (!cell(n).dirty) continue;
     count(cell(n));
-    if (is_settled(cell(n).live->task)) pack(cell(n), buffer_);
+    if (packs && is_settled(cell(n).live->task)) pack(cell(n), buffer_);
   }
   dirty_.clear();
   pack_at_ = kDirtyLimit;

@@ -68,8 +68,10 @@ class TaskTable {
   // A note the fold may leave on a task for the length of one record.
   std::uint32_t& mark(Number task) { return cell(task).mark; }
 
-  // Brings sum() up to date and packs what is settled: O(tasks changed since the last time).
-  void settle();
+  // Brings sum() up to date and packs what is settled: O(tasks changed since the last time). `in_large_table` packs
+  // only if there are more than kDirtyLimit tasks; it is for a short-lived table whose tasks soon change again.
+  enum class Packing { always, in_large_table };
+  void settle(Packing packing);
   // Packs what is settled once enough has changed. What is still under way is neither hashed nor looked at again until
   // as much has changed once more: amortised O(1) a change.
   void pack_now_and_then() {

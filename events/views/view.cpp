@@ -38,13 +38,13 @@ void ViewTables::index_names() {
   });
 }
 
-DigestSum ViewTables::settle() {
+DigestSum ViewTables::settle(TaskTable::Packing packing) {
   DigestSum total;
   each_table(*this, [&](const AggregateRow&, auto& table) {
     table.settle();
     total += table.sum();
   });
-  tasks.settle();
+  tasks.settle(packing);
   for (const DigestSum& sum : {tasks.sum(), specs.sum(), commands.sum(), removals.sum()}) total += sum;
   if (cluster) total += skein::state_digest(DigestKind::cluster, *cluster);
   return total;
@@ -63,10 +63,10 @@ Term View::term() const { return Term{state_->term}; }
 const std::vector<TimeSetBack>& View::set_back() const { return state_->set_back; }
 WallTime View::time() const { return WallTime{state_->at_ns}; }
 const std::string& View::record_digest() const { return state_->record_digest; }
-std::string View::state_digest() const { return state_->settle().bytes(); }
+std::string View::state_digest() const { return state_->settle(TaskTable::Packing::always).bytes(); }
 
 DigestSum View::digest_without_commands() const {
-  DigestSum sum = state_->settle();
+  DigestSum sum = state_->settle(TaskTable::Packing::in_large_table);
   sum -= state_->commands.sum();
   return sum;
 }

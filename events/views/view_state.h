@@ -70,8 +70,8 @@ struct ViewTables {
   AggregateTable<Node>& nodes() { return std::get<AggregateTable<Node>>(of(Aggregate::node).states); }
   const AggregateTable<Service>& services() const { return table<Service>(Aggregate::service); }
 
-  void index_names();  // after the tables were filled from a snapshot or from deltas
-  DigestSum settle();  // brings all sums up to date and adds them
+  void index_names();                            // after the tables were filled from a snapshot or from deltas
+  DigestSum settle(TaskTable::Packing packing);  // brings all sums up to date and adds them
 };
 
 // Calls visit(row, AggregateTable<State>&) for each kind that has a table, in the order of Aggregate.
