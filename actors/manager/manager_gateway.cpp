@@ -277,8 +277,8 @@ Result<ReplayReport> ManagerGateway::replay_once(const LogWatch& watch) {
     tasks = view.task_count();
   });
   const auto begin = std::chrono::steady_clock::now();
-  Result<Replayed> replayed =
-      replay_all(*manager_.log, report.index, watch, plan_replay(*manager_.past, report.index, tasks));
+  const ReplayPlan plan = plan_replay(*manager_.past, {prev(manager_.log->first()), report.index, tasks});
+  Result<Replayed> replayed = replay_all(*manager_.log, report.index, watch, plan);
   if (!replayed) return replayed.refusal();
   if (replayed->lacks_values && replayed->digest != report.live_digest)
     return Refusal{Errc::unavailable, "values were erased while the log was replayed; try again"};

@@ -8,6 +8,7 @@
 
 #include "events/proto/history.pb.h"
 #include "events/store/chain.h"
+#include "events/store/lmdb/segment_store.h"
 #include "events/store/memory_log.h"
 #include "tests/support/history.h"
 #include "tests/support/parsed_delta.h"
@@ -15,7 +16,9 @@
 namespace skein {
 namespace {
 
+using testing::ElementsAre;
 using testing::HasSubstr;
+using testing::IsEmpty;
 
 class ParallelReplayTest : public testing::Test {
  protected:
@@ -72,7 +75,9 @@ TEST_F(ParallelReplayTest, GivesTheDigestOfOneFold) {
   write([](Record& record) {
     if (record.index() % 900 == 0) record.mutable_origin()->set_command_id("repeated in other ranges");
   });
-  for (const ReplayPlan& each : {ReplayPlan{}, plan()}) {
+  ReplayPlan in_small_parts = plan();
+  in_small_parts.held_steps_max = 1;
+  for (const ReplayPlan& each : {ReplayPlan{}, plan(), in_small_parts, ReplayPlan{.held_steps_max = 1}}) {
     const auto replayed = replay_all(log_, log_.last(), {}, each);
     ASSERT_TRUE(replayed) << replayed.refusal().text;
     EXPECT_EQ(replayed->digest, view_.state_digest());
@@ -106,6 +111,37 @@ TEST_F(ParallelReplayTest, EndsWhenAStateCannotBeRead) {
 
 TEST_F(ParallelReplayTest, OfNoRecordsGivesTheEmptyState) {
   EXPECT_EQ(replay_all(log_, LogIndex{})->digest, View{}.state_digest());
+}
+
+std::vector<std::uint64_t> segments_at_cuts(std::uint64_t after, std::uint64_t last, std::size_t tasks,
+                                            std::size_t threads, const std::vector<LogIndex>& unstored = {}) {
+  const ReplayWork work{LogIndex{after * kSegmentRecords}, LogIndex{last * kSegmentRecords}, tasks};
+  std::vector<std::uint64_t> out;
+  for (const LogIndex cut : choose_replay_cuts(work, threads, unstored)) {
+    EXPECT_EQ(cut.value() % kSegmentRecords, 0U);
+    out.push_back(cut.value() / kSegmentRecords);
+  }
+  return out;
+}
+
+TEST(ReplayCutsTest, EachThreadGetsTheSameNumberOfEqualRanges) {
+  EXPECT_THAT(segments_at_cuts(0, 180, 100, 2), ElementsAre(45, 90, 135));
+  EXPECT_THAT(segments_at_cuts(0, 180, 100, 3), ElementsAre(60, 120));
+  EXPECT_THAT(segments_at_cuts(1000, 1180, 100, 2), ElementsAre(1045, 1090, 1135));
+}
+
+TEST(ReplayCutsTest, ALargeStateIsLoadedOnceForEachThread) {
+  EXPECT_THAT(segments_at_cuts(0, 2000, 100'000, 2), ElementsAre(1000));
+  EXPECT_THAT(segments_at_cuts(0, 100, 100'000, 4), ElementsAre(25, 50, 75));
+}
+
+TEST(ReplayCutsTest, NoRangeBeginsWithoutAStoredState) {
+  EXPECT_THAT(segments_at_cuts(0, 180, 100, 2, {LogIndex{90 * kSegmentRecords}}), ElementsAre(45, 135));
+}
+
+TEST(ReplayCutsTest, AShortLogIsOneRange) {
+  EXPECT_THAT(segments_at_cuts(0, 31, 100, 8), IsEmpty());
+  EXPECT_THAT(segments_at_cuts(50, 40, 100, 8), IsEmpty());  // records were dropped after the state was read
 }
 
 }  // namespace

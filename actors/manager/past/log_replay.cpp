@@ -14,8 +14,10 @@
 namespace skein {
 namespace {
 
-// A thread adds its results to the total after this many records, which limits the memory for their commands.
+// The thread of the first open range adds its results to the total after this many records, so a fault shows early.
 constexpr std::uint64_t kRecordsPerPart = 32 * kSegmentRecords;
+// A range begins with loading a stored state, and a task costs about as much there as a record does.
+constexpr std::uint64_t kRecordsOfARangeForATask = 32;
 // Each thread builds its own View. These limit the memory of all Views, and the time spent on building them.
 constexpr std::size_t kReplayThreadsMax = 8;
 constexpr std::size_t kTasksInAllViews = 400'000;
@@ -54,11 +56,12 @@ class Replay {
     if (!view) return total_.add(after, view.refusal());
     while (view->index() < end && !total_.failed()) {
       const LogIndex before = view->index();
-      total_.add(before, fold_part(*view, std::min(end, LogIndex{before.value() + kRecordsPerPart})));
+      total_.add(before, fold_part(*view, end));
     }
   }
 
   Result<ReplayedPart> fold_part(View& view, LogIndex end) {
+    const LogIndex before = view.index();
     ReplayedPart part{view};
     ErasureCover cover{log_};
     for (const ErasedEarly& spec : part.first_state().erased_early())
@@ -68,6 +71,8 @@ class Replay {
       const auto count = scan_next_records(log_, view.index(), end, [&](const Record& each) { part.fold(view, each); });
       if (!count) return count.refusal();
       if (!meter_.add(*count)) return Refusal{Errc::unavailable, "reading the log was stopped"};
+      if (part.steps() >= plan_.held_steps_max) break;
+      if (view.index().value() - before.value() >= kRecordsPerPart && total_.adds_at_once(before)) break;
     }
     part.end(view);
     return part;
@@ -85,16 +90,28 @@ class Replay {
 
 }  // namespace
 
-ReplayPlan plan_replay(const PastReader& past, LogIndex last, std::size_t tasks) {
-  const std::size_t threads =
-      std::min({kReplayThreadsMax, std::size_t{std::thread::hardware_concurrency()}, kTasksInAllViews / (tasks + 1)});
+std::vector<LogIndex> choose_replay_cuts(const ReplayWork& work, std::size_t threads,
+                                         const std::vector<LogIndex>& unstored) {
+  const std::uint64_t records = std::max(work.last, work.after).value() - work.after.value();
+  const std::uint64_t least = std::max<std::uint64_t>(kRecordsPerPart, kRecordsOfARangeForATask * work.tasks);
+  const std::uint64_t for_each_thread = std::max<std::uint64_t>(1, records / (threads * least));
+  const std::uint64_t ranges = std::min(threads * for_each_thread, records / kRecordsPerPart + 1);
+  std::vector<LogIndex> cuts;
+  for (std::uint64_t range = 1; range < ranges; ++range) {
+    const LogIndex cut{(work.after.value() + records / ranges * range) / kSegmentRecords * kSegmentRecords};
+    if (!std::ranges::binary_search(unstored, cut)) cuts.push_back(cut);
+  }
+  return cuts;
+}
+
+ReplayPlan plan_replay(const PastReader& past, const ReplayWork& work) {
+  const std::size_t cores = std::thread::hardware_concurrency();
+  const std::size_t threads = std::min({kReplayThreadsMax, cores, kTasksInAllViews / (work.tasks + 1)});
   if (threads < 2) return {};
-  const Result<std::vector<LogIndex>> unstored = past.unstored_segments(last);
+  const Result<std::vector<LogIndex>> unstored = past.unstored_segments(work.last);
   if (!unstored) return {};
-  ReplayPlan plan{{}, [&past](LogIndex index) { return past.view_at(index); }, static_cast<unsigned>(threads)};
-  for (std::uint64_t cut = kRecordsPerPart; cut < last.value(); cut += kRecordsPerPart)
-    if (!std::ranges::binary_search(*unstored, LogIndex{cut})) plan.cuts.emplace_back(cut);
-  return plan;
+  return {choose_replay_cuts(work, threads, *unstored), [&past](LogIndex index) { return past.view_at(index); },
+          static_cast<unsigned>(threads)};
 }
 
 Result<Replayed> replay_all(const EventLog& log, LogIndex last, const LogWatch& watch, const ReplayPlan& plan) {

@@ -22,10 +22,20 @@ struct ReplayPlan {
   std::vector<LogIndex> cuts = {};                     // rising; a range ends at each, and the next begins after it
   std::function<Result<View>(LogIndex)> view_at = {};  // the state at a cut
   unsigned threads = 1;
+  // A thread that has collected so many commands and digests waits for the ranges before its own. Limits the memory.
+  std::size_t held_steps_max = 131'072;
 };
 
-// `tasks`: their number in the present state. `past` must outlive the plan.
-ReplayPlan plan_replay(const PastReader& past, LogIndex last, std::size_t tasks);
+struct ReplayWork {
+  LogIndex after, last;   // the records between them
+  std::size_t tasks = 0;  // in the present state
+};
+
+// Ends of ranges of about equal length; the same number for each thread, unless the log is short. Each is the end of
+// a segment, but none of `unstored`, which is sorted. Pure.
+std::vector<LogIndex> choose_replay_cuts(const ReplayWork& work, std::size_t threads,
+                                         const std::vector<LogIndex>& unstored);
+ReplayPlan plan_replay(const PastReader& past, const ReplayWork& work);  // `past` must outlive the plan
 
 struct Replayed {
   std::uint64_t records = 0, events = 0;

@@ -29,10 +29,15 @@ ReplayTotal::ReplayTotal(const View& beginning)
 
 void ReplayTotal::add(LogIndex before, Result<ReplayedPart> part) {
   std::unique_lock lock{mutex_};
-  added_.wait(lock, [&] { return refusal_ || reached_.index == before; });
+  added_.wait(lock, [&] { return is_turn_of(before); });
   if (refusal_) return;
   if (const Result<void> taken = part ? take(*part) : part.refusal(); !taken) refusal_ = taken.refusal();
   added_.notify_all();
+}
+
+bool ReplayTotal::adds_at_once(LogIndex before) const {
+  const std::lock_guard lock{mutex_};
+  return is_turn_of(before);
 }
 
 bool ReplayTotal::failed() const {

@@ -4,6 +4,7 @@
 // part collects its own commands, and digests without commands; the total adds the commands in the order of the log.
 #pragma once
 #include <condition_variable>
+#include <cstddef>
 #include <cstdint>
 #include <mutex>
 #include <optional>
@@ -25,6 +26,7 @@ class ReplayedPart {
   void fold(View& view, const Record& record);
   void end(const View& view);
   const StateSummary& first_state() const { return first_state_; }
+  std::size_t steps() const { return steps_.size(); }  // the commands and digests that it holds
 
  private:
   friend class ReplayTotal;
@@ -47,10 +49,12 @@ class ReplayTotal {
   explicit ReplayTotal(const View& beginning);  // the state before the first record, with its commands
   // Waits until the parts up to `before` were added, so the refusal that counts is the first in the log.
   void add(LogIndex before, Result<ReplayedPart> part);
+  bool adds_at_once(LogIndex before) const;  // add() would not wait
   bool failed() const;
   Result<Replayed> result() const;  // REQUIRES: no call of add() is running
 
  private:
+  bool is_turn_of(LogIndex before) const { return refusal_ || reached_.index == before; }
   Result<void> take(ReplayedPart& part);
   Result<void> take(ReplayedPart::Step& step);
   std::string with_commands(DigestSum sum) const;
