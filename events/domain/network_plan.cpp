@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "events/domain/cluster.h"
-#include "events/domain/ip_prefix.h"
 
 namespace skein::network {
 namespace {
@@ -49,9 +48,7 @@ Result<IpPrefix> given_subnet(const IpamConfig& config, const std::vector<IpPref
   if (auto inside = check_inside(*subnet, config); !inside) return inside.refusal();
   if (subnet->is_v4() && subnet->length() > kOverlayLengthMax)
     return invalid_ipam("subnet " + config.subnet() + " is too small");
-  for (const char* special : {"0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/4", "::1/128", "ff00::/8"})
-    if (subnet->overlaps(*IpPrefix::parse(special)))
-      return invalid_ipam("subnet " + config.subnet() + " overlaps " + special + ", which hosts cannot use");
+  if (auto usable = check_usable_by_hosts(*subnet, config); !usable) return usable.refusal();
   if (overlaps_any(*subnet, taken))
     return Refusal{Errc::forbidden, "invalid pool request: Pool overlaps with other one on this address space"};
   return subnet->network();
@@ -141,6 +138,13 @@ Result<std::uint32_t> wished_vni(std::string_view list) {
 }
 
 }  // namespace
+
+Result<void> check_usable_by_hosts(const IpPrefix& subnet, const IpamConfig& config) {
+  for (const char* special : {"0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/4", "::1/128", "ff00::/8"})
+    if (subnet.overlaps(*IpPrefix::parse(special)))
+      return invalid_ipam("subnet " + config.subnet() + " overlaps " + special + ", which hosts cannot use");
+  return {};
+}
 
 Result<std::vector<IpamConfig>> plan_subnets(const NetworkSpec& spec, const NetworkFacts& facts) {
   std::vector<IpamConfig> planned;

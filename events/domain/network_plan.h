@@ -7,11 +7,14 @@
 #include <vector>
 
 #include "events/base/result.h"
+#include "events/domain/ip_prefix.h"
 #include "events/domain/network.h"
 #include "events/proto/types.pb.h"
 
 namespace skein::network {
 
+// Refused: `subnet`, which is that of `config`, has loopback, multicast or unspecified addresses.
+Result<void> check_usable_by_hosts(const IpPrefix& subnet, const IpamConfig& config);
 // Refused: malformed, overlapping, or no subnet left in the pool (Errc::exhausted).
 Result<std::vector<IpamConfig>> plan_subnets(const NetworkSpec& spec, const NetworkFacts& facts);
 // The IPv6 subnet of an overlay that wants IPv6 and names none: a /64 of its own, told apart by the VXLAN id.

@@ -53,7 +53,7 @@ BridgeNetwork bridge_network(const Network& network) {
   out.masquerade = is_on(network, "com.docker.network.bridge.enable_ip_masquerade");
   for (const IpamConfig& config : network.ipam()) {
     if (is_v6(config.subnet())) {
-      out.six = config.gateway() + config.subnet().substr(config.subnet().find('/'));
+      if (out.six.empty()) out.six = config.gateway() + config.subnet().substr(config.subnet().find('/'));
     } else if (const auto subnet = Subnet::parse(config.subnet()); subnet && out.subnet.none()) {
       out.subnet = *subnet;
       out.gateway = address_in(config.gateway());

@@ -80,6 +80,21 @@ TEST_F(OwnNetworksTest, ABridgeJoinsItsOwnAndNobodyElse) {
   });
 }
 
+TEST_F(OwnNetworksTest, ABridgeHasTheGatewayOfTheFirstIpv6Subnet) {
+  in_lab([](Lab& lab) {
+    Network both = network(std::string(64, 'b'), "bridge", "172.30.0.0/24", "172.30.0.1");
+    both.MergeFrom(network(both.id(), "bridge", "fd30:1::/64", "fd30:1::1"));
+    both.MergeFrom(network(both.id(), "bridge", "fd30:2::/64", "fd30:2::1"));
+    WantedNetwork wanted{1, {on(1, both, "172.30.0.2/24")}};
+    wanted.sandboxes[0].networks[0].add_addresses("fd30:1::2/64");
+    wanted.own = {both};
+    auto plane = lab.open_plane();
+    const NetworkSeen seen = applied(*plane, wanted);
+    const EchoServer server{lab, "", "node", 80, PortConfig::TCP, "::"};
+    EXPECT_EQ(ask_once(lab, seen.sandboxes[0].netns_path, "fd30:1::1", 80), "node fd30:1::2");
+  });
+}
+
 Label setting(const std::string& key, const std::string& value) {
   Label out;
   out.set_key(key);

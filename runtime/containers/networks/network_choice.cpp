@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "events/domain/ip_prefix.h"
+#include "events/domain/network_plan.h"
 #include "netmesh/plan/subnet_choice.h"
 
 namespace skein {
@@ -69,6 +70,21 @@ Result<void> check_config(const SubnetFacts& facts, IpamConfig& config) {
   return {};
 }
 
+bool is_broadcast(const IpPrefix& subnet, const IpPrefix& address) {
+  return subnet.is_v4() && subnet.offset_of(address) == (std::uint64_t{1} << (32 - subnet.length())) - 1;
+}
+
+Result<void> check_aux_addresses(const std::string& name, const IpPrefix& subnet, const IpamConfig& config) {
+  for (const Label& aux : config.aux_addresses()) {
+    const std::string pair = "(" + aux.key() + ":" + aux.value() + ")";
+    const auto address = IpPrefix::parse_address(aux.value());
+    if (!address) return invalid("non parsable secondary ip address " + pair + " passed for network " + name);
+    if (!subnet.contains(*address))
+      return refused("auxiliary address: " + pair + " must belong to the master pool: " + subnet.network().text());
+  }
+  return {};
+}
+
 const IpamConfig* config_of(const Network& network, bool v4) {
   for (const IpamConfig& config : network.ipam())
     if (const auto subnet = IpPrefix::parse(config.subnet()); subnet && subnet->is_v4() == v4) return &config;
@@ -101,7 +117,7 @@ class Choosing {
     if (!address || !subnet_.contains(*address))
       return Refusal{Errc::invalid,
                      "invalid address " + typed + ": It does not belong to any of this network's subnets"};
-    if (!is_free(*address)) return refused("Address already in use");
+    if (!is_free(*address) || is_broadcast(subnet_, *address)) return refused("Address already in use");
     return with_length(*address);
   }
   Result<std::string> kept_or_next(const std::string& before) const {
@@ -119,10 +135,9 @@ class Choosing {
   bool is_free(const IpPrefix& address) const {
     return !taken_.contains(address.address_text()) && !reserved_.contains(address.address_text());
   }
-  // Excludes the first address, which stands for the subnet, and IPv4's last one, which is the broadcast address.
+  // The first address stands for the subnet.
   bool is_host(const IpPrefix& address) const {
-    const std::uint64_t offset = subnet_.offset_of(address).value_or(0);
-    return offset != 0 && (!is_v4() || offset != (std::uint64_t{1} << (32 - subnet_.length())) - 1);
+    return subnet_.offset_of(address).value_or(0) != 0 && !is_broadcast(subnet_, address);
   }
   std::string with_length(const IpPrefix& address) const {
     return address.address_text() + "/" + std::to_string(subnet_.length());
@@ -150,10 +165,10 @@ Result<void> choose_subnets(const SubnetFacts& facts, Network& network) {
   SubnetFacts for_typed = facts;
   std::erase(for_typed.used, facts.yielding);
   std::erase(for_typed.routed, facts.yielding);
-  *network.mutable_ipam() = network.spec().ipam();
-  for (IpamConfig& config : *network.mutable_ipam())
-    if (!config.subnet().empty())
-      if (auto fine = check_config(for_typed, config); !fine) return fine;
+  network.clear_ipam();
+  for (const IpamConfig& typed : network.spec().ipam())
+    if (!typed.subnet().empty())
+      if (auto fine = check_config(for_typed, *network.add_ipam() = typed); !fine) return fine;
   for (const bool v4 : {true, false}) {
     if (config_of(network, v4) != nullptr || (!v4 && !network.spec().ipv6())) continue;
     const auto subnet =
@@ -166,19 +181,16 @@ Result<void> choose_subnets(const SubnetFacts& facts, Network& network) {
   return {};
 }
 
-Result<void> check_aux_addresses(const NetworkSpec& spec) {
+Result<void> check_new_subnets(const NetworkSpec& spec) {
   for (const IpamConfig& config : spec.ipam()) {
+    if (config.subnet().empty() && config.ByteSizeLong() > 0)
+      return invalid("ipam configuration: a gateway, range or auxiliary address needs a subnet in the same entry");
     const auto subnet = IpPrefix::parse(config.subnet());
     if (!subnet) continue;  // choose_subnets() refuses an invalid subnet and ignores an empty one
-    for (const Label& aux : config.aux_addresses()) {
-      const std::string pair = "(" + aux.key() + ":" + aux.value() + ")";
-      const auto address = IpPrefix::parse_address(aux.value());
-      if (!address)
-        return Refusal{Errc::invalid,
-                       "non parsable secondary ip address " + pair + " passed for network " + spec.name()};
-      if (!subnet->contains(*address))
-        return refused("auxiliary address: " + pair + " must belong to the master pool: " + subnet->network().text());
-    }
+    if (auto usable = network::check_usable_by_hosts(*subnet, config); !usable) return usable;
+    if (const auto gateway = IpPrefix::parse_address(config.gateway()); gateway && is_broadcast(*subnet, *gateway))
+      return invalid("ipam configuration: gateway " + config.gateway() + " is the subnet's broadcast address");
+    if (auto inside = check_aux_addresses(spec.name(), *subnet, config); !inside) return inside;
   }
   return {};
 }

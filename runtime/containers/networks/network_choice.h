@@ -22,7 +22,7 @@ struct SubnetFacts {
 Result<void> choose_subnets(const SubnetFacts& facts, Network& network);
 
 // For new networks only: earlier releases have stored some that fail it, and their containers must still start.
-Result<void> check_aux_addresses(const NetworkSpec& spec);
+Result<void> check_new_subnets(const NetworkSpec& spec);
 
 // Assigns the container an address of each family: the one it asks for, else the one it had before, else the lowest
 // free one. `taken`: addresses of others on this network, without prefix lengths.

@@ -208,7 +208,7 @@ Result<Network> NodeNetworks::create(const NetworkSpec& spec) {
   if (std::any_of(networks_.begin(), networks_.end(),
                   [&](const Network& one) { return one.spec().name() == spec.name(); }))
     return Refusal{Errc::already_exists, "network with name " + spec.name() + " already exists"};
-  if (auto valid = check_aux_addresses(spec); !valid) return valid.refusal();
+  if (auto valid = check_new_subnets(spec); !valid) return valid.refusal();
   return add(spec, random_hex(kIdDigits));
 }
 

@@ -123,6 +123,17 @@ INSPECT = {
     "inspect: missing": "docker inspect nope; docker container inspect nope; docker network inspect nope",
 }
 
+# The texts of refusals differ, and dockerd has status 500 for most.
+SUBNETS = {
+    "subnets: refused": """for entry in '"Gateway": "10.6.1.1"' '"IPRange": "10.6.2.0/25"' \
+            '"AuxiliaryAddresses": {"a": "10.6.3.2"}' '"Subnet": "10.6.4.0/24", "Gateway": "10.6.4.255"'; do
+        post /networks/create '{"Name": "bad", "IPAM": {"Config": [{'"$entry"'}]}}' | grep -c message; done""",
+    "subnets: multicast": "docker network create --ipv6 --subnet ff05::/64 multicast >/dev/null 2>&1",
+    "subnets: broadcast address": """docker network create --subnet 10.6.6.0/24 six >/dev/null
+        for last in 254 255; do docker run --rm --network six --ip 10.6.6.$last sh:1 true 2>&1 | grep -c 'in use'; done
+        docker create sh:1 true >/dev/null""",
+}
+
 LINKS = {
     "links: start": "docker run -d --name db --hostname dbhost --expose 80 --expose 53/udp -e KEY=v sh:1 " + SERVER,
     "links: variables": "docker run --rm --name app --hostname app --link db:my-db sh:1 env | sort",
@@ -298,6 +309,9 @@ class DefaultSettingsTest(Engines):
 
     def test_inside(self):
         self.compare(INSIDE)
+
+    def test_subnets(self):
+        self.compare(SUBNETS)
 
     def test_links(self):
         self.compare(LINKS)

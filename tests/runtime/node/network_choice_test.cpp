@@ -52,6 +52,15 @@ TEST(NetworkChoiceTest, RefusesWhatOverlapsOrDoesNotFit) {
   EXPECT_THAT(choose_subnets({{}, kLocal}, chosen).refusal().text, HasSubstr("invalid subnet"));
 }
 
+TEST(NetworkChoiceTest, AnEmptyEntryIsLeftOut) {
+  Network chosen = network();
+  chosen.mutable_spec()->add_ipam();
+  ASSERT_TRUE(check_new_subnets(chosen.spec()));
+  ASSERT_TRUE(choose_subnets({{}, kLocal}, chosen));
+  ASSERT_EQ(chosen.ipam_size(), 1);
+  EXPECT_EQ(chosen.ipam(0).subnet(), "172.18.0.0/16");
+}
+
 TEST(NetworkChoiceTest, AnAddressWithinTheSubnetMeansTheSubnet) {
   Network chosen = network("10.9.0.7/24");
   ASSERT_TRUE(choose_subnets({{}, kLocal}, chosen));
@@ -82,6 +91,8 @@ TEST(NetworkChoiceTest, AChosenAddressIsThatOrNone) {
   wish.add_chosen("10.9.0.50");
   EXPECT_THAT(address(chosen, {}, wish), ElementsAre("10.9.0.50/24"));
   EXPECT_THAT(address(chosen, {"10.9.0.50"}, wish), ElementsAre("Address already in use"));
+  wish.set_chosen(0, "10.9.0.255");
+  EXPECT_THAT(address(chosen, {}, wish), ElementsAre("Address already in use"));
   wish.set_chosen(0, "10.8.0.1");
   EXPECT_THAT(address(chosen, {}, wish), ElementsAre(HasSubstr("does not belong to any of this network's subnets")));
 }
