@@ -164,11 +164,11 @@ void tell(Self self, plan::NetworkTelling telling) {
 // False: the next round may begin.
 bool pause_after_round(Self self) {
   NetworksState& state = self->state;
-  const auto pause =
-      state.pacing.next_pause(state.confirmations.unconfirmed_in_round(), state.args.world->clock->steady_ns());
-  if (!pause) return false;
+  const auto pause_ns =
+      state.pacing.next_pause_ns(state.confirmations.unconfirmed_in_round(), state.args.world->clock->steady_ns());
+  if (!pause_ns) return false;
   state.tell_queued = true;
-  self->delayed_send(self, *pause, TellNodes{});
+  self->delayed_send(self, std::chrono::nanoseconds{*pause_ns}, TellNodes{});
   return true;
 }
 

@@ -4,7 +4,6 @@
 // nodes is followed by a pause, in which changes gather. The pause is repeated, up to a limit, while most of those
 // nodes have not confirmed, or while tasks change quickly. Pure; times are those of the steady clock.
 #pragma once
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -20,12 +19,12 @@ class RoundPacing {
   void note_failure() { has_failure_ = true; }
 
   // For a call after a round, and after each pause. `unconfirmed`: nodes of that round. nullopt: the next may begin.
-  std::optional<std::chrono::nanoseconds> next_pause(std::size_t unconfirmed, std::int64_t now_ns);
+  std::optional<std::int64_t> next_pause_ns(std::size_t unconfirmed, std::int64_t now_ns);
   // A join makes every node replace its rules that list all nodes. After a large round with joins, further ones gather.
   bool holds_joins(std::int64_t now_ns) const { return now_ns < joins_held_until_ns_; }
 
  private:
-  std::chrono::nanoseconds limit() const;  // of all pauses after the last round
+  std::int64_t limit_ns() const;  // of all pauses after the last round
 
   std::size_t nodes_ = 0;          // of the last round
   std::int64_t round_ns_ = 0;      // its time

@@ -25,9 +25,9 @@ std::int64_t milliseconds_of_pauses(const RoundLoad& load) {
   pacing.round_sent(load.nodes, false, 0);
   std::int64_t now_ms = 0, changes = 0;
   for (int pauses = 0; pauses < 1000; ++pauses) {
-    const auto pause = pacing.next_pause(now_ms <= load.confirm_after_ms ? load.nodes : 0, now_ms * 1'000'000);
-    if (!pause) break;
-    now_ms += *pause / std::chrono::milliseconds{1};
+    const auto pause_ns = pacing.next_pause_ns(now_ms <= load.confirm_after_ms ? load.nodes : 0, now_ms * 1'000'000);
+    if (!pause_ns) break;
+    now_ms += *pause_ns / 1'000'000;
     const std::int64_t due = load.changes_a_second * std::min(now_ms, load.changes_end_ms) / 1000;
     for (; changes < due; ++changes) pacing.task_changed();
     if (load.fails) pacing.note_failure();
