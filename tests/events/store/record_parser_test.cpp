@@ -53,6 +53,8 @@ class RandomRecords {
         return setter.SetUInt32(&message, field, static_cast<std::uint32_t>(number));
       case FieldDescriptor::CPPTYPE_INT32:
         return setter.SetInt32(&message, field, static_cast<std::int32_t>(number));
+      case FieldDescriptor::CPPTYPE_DOUBLE:
+        return setter.SetDouble(&message, field, static_cast<double>(number));
       case FieldDescriptor::CPPTYPE_ENUM:
         return setter.SetEnumValue(&message, field, static_cast<int>(number));
       case FieldDescriptor::CPPTYPE_BOOL:
