@@ -9,10 +9,11 @@
 namespace skein {
 
 struct PackedField {
-  std::uint64_t tag = 0;  // the number and the wire type
-  std::uint64_t number = 0;
+  std::uint64_t tag = 0;    // the field number and the wire type
   std::uint64_t value = 0;  // of a number
   std::string_view text;    // of a text or a message
+
+  std::uint64_t number() const { return tag >> 3; }
 };
 
 class PackedFields {
@@ -22,17 +23,17 @@ class PackedFields {
   // False at the end and at damage. Always inlined, so that the field stays in registers.
   [[gnu::always_inline]] bool next(PackedField& field) {
     if (rest_.empty()) return false;
-    const std::uint64_t tag = varint(kShortBytesMax);
-    field = {tag, tag >> 3, 0, {}};
+    const std::uint64_t tag = varint(kVarint32BytesMax);
+    field = {tag, 0, {}};
     switch (tag & 7) {
       case 0:
-        field.value = varint(kLongBytesMax);
+        field.value = varint(kVarint64BytesMax);
         break;
       case 1:
         take(sizeof(std::uint64_t));
         break;
       case 2:
-        field.text = take(varint(kShortBytesMax));
+        field.text = take(varint(kVarint32BytesMax));
         break;
       case 5:
         take(sizeof(std::uint32_t));
@@ -46,7 +47,8 @@ class PackedFields {
   std::string_view rest() const { return rest_; }  // after the last field that next() gave
 
  private:
-  static constexpr unsigned kShortBytesMax = 5, kLongBytesMax = 10;  // of a tag or a size, and of a number
+  // libprotobuf's limits. Tags and sizes have 32 bits.
+  static constexpr unsigned kVarint32BytesMax = 5, kVarint64BytesMax = 10;
 
   [[gnu::always_inline]] std::uint64_t varint(unsigned bytes_max) {
     if (rest_.empty() || static_cast<unsigned char>(rest_.front()) >= 0x80) return long_varint(bytes_max);

@@ -40,7 +40,7 @@ bool has_hidden_field(std::string_view canonical) {
   if (canonical.size() > INT_MAX) return false;
   PackedFields fields{canonical};
   for (PackedField field; fields.next(field);)
-    if (field.number == Record::kHiddenFieldNumber && field.text.data() != nullptr) return true;
+    if (field.number() == Record::kHiddenFieldNumber && field.text.data() != nullptr) return true;
   return false;
 }
 

@@ -9,8 +9,8 @@ namespace {
 TaskState state_in(std::string_view status) {
   PackedFields fields{status};
   TaskState state{};
-  for (PackedField field; fields.next(field) && field.number <= TaskStatus::kStateFieldNumber;)
-    if (field.number == TaskStatus::kStateFieldNumber) state = static_cast<TaskState>(field.value);
+  for (PackedField field; fields.next(field) && field.number() <= TaskStatus::kStateFieldNumber;)
+    if (field.number() == TaskStatus::kStateFieldNumber) state = static_cast<TaskState>(field.value);
   CHECK(!fields.damaged(), "a stored task is damaged");
   return state;
 }
@@ -20,12 +20,12 @@ TaskState state_in(std::string_view status) {
 std::optional<PackedTaskKeys> packed_task_keys(std::string_view bytes) {
   PackedFields fields{bytes};
   PackedTaskKeys keys;
-  for (PackedField field; fields.next(field) && field.number <= Task::kNodeIdFieldNumber;) {
-    if (field.number == Task::kIdFieldNumber) keys.id = field.text;
-    if (field.number == Task::kServiceIdFieldNumber) keys.service_id = field.text;
-    if (field.number == Task::kSpecVersionFieldNumber) keys.spec_version = field.value;
-    if (field.number == Task::kSlotFieldNumber) keys.slot = field.value;
-    if (field.number == Task::kNodeIdFieldNumber) keys.node_id = field.text;
+  for (PackedField field; fields.next(field) && field.number() <= Task::kNodeIdFieldNumber;) {
+    if (field.number() == Task::kIdFieldNumber) keys.id = field.text;
+    if (field.number() == Task::kServiceIdFieldNumber) keys.service_id = field.text;
+    if (field.number() == Task::kSpecVersionFieldNumber) keys.spec_version = field.value;
+    if (field.number() == Task::kSlotFieldNumber) keys.slot = field.value;
+    if (field.number() == Task::kNodeIdFieldNumber) keys.node_id = field.text;
   }
   if (fields.damaged() || keys.id.empty() || keys.id.size() >= 128) return std::nullopt;
   return keys;
@@ -38,11 +38,11 @@ TaskProgress progress_of(const Task& task) {
 TaskProgress progress_of(std::string_view bytes) {
   PackedFields fields{bytes};
   TaskProgress progress;
-  for (PackedField field; fields.next(field) && field.number <= Task::kJobIterationFieldNumber;) {
-    if (field.number == Task::kNodeIdFieldNumber) progress.node_id = field.text;
-    if (field.number == Task::kDesiredFieldNumber) progress.desired = static_cast<TaskState>(field.value);
-    if (field.number == Task::kStatusFieldNumber) progress.state = state_in(field.text);
-    if (field.number == Task::kJobIterationFieldNumber) progress.job_iteration = field.value;
+  for (PackedField field; fields.next(field) && field.number() <= Task::kJobIterationFieldNumber;) {
+    if (field.number() == Task::kNodeIdFieldNumber) progress.node_id = field.text;
+    if (field.number() == Task::kDesiredFieldNumber) progress.desired = static_cast<TaskState>(field.value);
+    if (field.number() == Task::kStatusFieldNumber) progress.state = state_in(field.text);
+    if (field.number() == Task::kJobIterationFieldNumber) progress.job_iteration = field.value;
   }
   CHECK(!fields.damaged(), "a stored task is damaged");
   return progress;
