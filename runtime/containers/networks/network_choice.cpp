@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <optional>
+#include <utility>
 
 #include "events/domain/ip_prefix.h"
 #include "events/domain/network_plan.h"
@@ -135,7 +136,7 @@ class Choosing {
   bool is_free(const IpPrefix& address) const {
     return !taken_.contains(address.address_text()) && !reserved_.contains(address.address_text());
   }
-  // The first address stands for the subnet.
+  // Neither the network address nor the broadcast address.
   bool is_host(const IpPrefix& address) const {
     return subnet_.offset_of(address).value_or(0) != 0 && !is_broadcast(subnet_, address);
   }
@@ -166,9 +167,11 @@ Result<void> choose_subnets(const SubnetFacts& facts, Network& network) {
   std::erase(for_typed.used, facts.yielding);
   std::erase(for_typed.routed, facts.yielding);
   network.clear_ipam();
-  for (const IpamConfig& typed : network.spec().ipam())
-    if (!typed.subnet().empty())
-      if (auto fine = check_config(for_typed, *network.add_ipam() = typed); !fine) return fine;
+  for (IpamConfig config : network.spec().ipam()) {
+    if (config.subnet().empty()) continue;
+    if (auto fine = check_config(for_typed, config); !fine) return fine;
+    *network.add_ipam() = std::move(config);
+  }
   for (const bool v4 : {true, false}) {
     if (config_of(network, v4) != nullptr || (!v4 && !network.spec().ipv6())) continue;
     const auto subnet =

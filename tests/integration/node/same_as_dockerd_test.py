@@ -123,7 +123,8 @@ INSPECT = {
     "inspect: missing": "docker inspect nope; docker container inspect nope; docker network inspect nope",
 }
 
-# The texts of refusals differ, and dockerd has status 500 for most.
+# Only the fact of a refusal is compared: the texts differ, and dockerd has status 500 for most. The last command
+# creates a container, because the clean-up of compare() needs one.
 SUBNETS = {
     "subnets: refused": """for entry in '"Gateway": "10.6.1.1"' '"IPRange": "10.6.2.0/25"' \
             '"AuxiliaryAddresses": {"a": "10.6.3.2"}' '"Subnet": "10.6.4.0/24", "Gateway": "10.6.4.255"'; do
