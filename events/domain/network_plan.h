@@ -13,7 +13,7 @@
 
 namespace skein::network {
 
-// Refused: `subnet`, which is that of `config`, has loopback, multicast or unspecified addresses.
+// Refused: `subnet` has loopback, multicast or unspecified addresses. `config` gives its text for the message.
 Result<void> check_usable_by_hosts(const IpPrefix& subnet, const IpamConfig& config);
 // Refused: malformed, overlapping, or no subnet left in the pool (Errc::exhausted).
 Result<std::vector<IpamConfig>> plan_subnets(const NetworkSpec& spec, const NetworkFacts& facts);

@@ -27,18 +27,18 @@ TaskState state_value(const PackedField& field) { return static_cast<TaskState>(
 }  // namespace
 
 template <class Message>
-void RecordParser::keep(Message* part) {
-  if (part == nullptr) return;
-  std::get<std::vector<std::unique_ptr<Message>>>(spares_).emplace_back(part)->Clear();
+void RecordParser::recycle(Message* message) {
+  if (message == nullptr) return;
+  std::get<std::vector<std::unique_ptr<Message>>>(spares_).emplace_back(message)->Clear();
 }
 
 template <class Message>
-Message* RecordParser::spare() {
+Message* RecordParser::take_spare() {
   auto& spares = std::get<std::vector<std::unique_ptr<Message>>>(spares_);
   if (spares.empty()) return new Message;
-  Message* const part = spares.back().release();
+  Message* const message = spares.back().release();
   spares.pop_back();
-  return part;
+  return message;
 }
 
 template <class Message>
@@ -59,19 +59,19 @@ Record* RecordParser::parse(std::string_view bytes) {
   return bytes.size() <= INT_MAX && merge(bytes, record_) == Read::done ? &record_ : nullptr;
 }
 
-// Clear() keeps the memory of strings and of repeated messages, and deletes single messages.
+// Clear() keeps the memory of strings and of repeated messages, but deletes singular submessages.
 void RecordParser::clear() {
-  keep(record_.unsafe_arena_release_origin());
+  recycle(record_.unsafe_arena_release_origin());
   for (Event& event : *record_.mutable_events()) {
-    if (event.has_task_observed()) keep(event.mutable_task_observed()->unsafe_arena_release_status());
-    keep(event.unsafe_arena_release_task_observed());
-    keep(event.unsafe_arena_release_task_created());
-    keep(event.unsafe_arena_release_task_assigned());
+    if (event.has_task_observed()) recycle(event.mutable_task_observed()->unsafe_arena_release_status());
+    recycle(event.unsafe_arena_release_task_observed());
+    recycle(event.unsafe_arena_release_task_created());
+    recycle(event.unsafe_arena_release_task_assigned());
   }
   record_.Clear();
 }
 
-// libprotobuf checks that other text is UTF-8.
+// Text that is not ASCII is left to libprotobuf, which validates UTF-8.
 RecordParser::Read RecordParser::read_text(const PackedField& field, std::string& text) {
   if (!has_only_ascii(field.text)) return Read::left_to_library;
   text.clear();
@@ -88,7 +88,7 @@ RecordParser::Read RecordParser::read(const PackedField& field, Record& record) 
     case number_tag(Record::kAtNsFieldNumber):
       return record.set_at_ns(signed_value(field)), Read::done;
     case bytes_tag(Record::kOriginFieldNumber):
-      if (!record.has_origin()) record.unsafe_arena_set_allocated_origin(spare<Origin>());
+      if (!record.has_origin()) record.unsafe_arena_set_allocated_origin(take_spare<Origin>());
       return merge(field.text, *record.mutable_origin());
     case bytes_tag(Record::kEventsFieldNumber):
       return merge(field.text, *record.add_events());
@@ -117,13 +117,13 @@ RecordParser::Read RecordParser::read(const PackedField& field, Event& event) {
     case bytes_tag(Event::kIdFieldNumber):
       return read_text(field, *event.mutable_id());
     case bytes_tag(Event::kTaskCreatedFieldNumber):
-      if (!event.has_task_created()) event.unsafe_arena_set_allocated_task_created(spare<TaskCreated>());
+      if (!event.has_task_created()) event.unsafe_arena_set_allocated_task_created(take_spare<TaskCreated>());
       return merge(field.text, *event.mutable_task_created());
     case bytes_tag(Event::kTaskAssignedFieldNumber):
-      if (!event.has_task_assigned()) event.unsafe_arena_set_allocated_task_assigned(spare<TaskAssigned>());
+      if (!event.has_task_assigned()) event.unsafe_arena_set_allocated_task_assigned(take_spare<TaskAssigned>());
       return merge(field.text, *event.mutable_task_assigned());
     case bytes_tag(Event::kTaskObservedFieldNumber):
-      if (!event.has_task_observed()) event.unsafe_arena_set_allocated_task_observed(spare<TaskObserved>());
+      if (!event.has_task_observed()) event.unsafe_arena_set_allocated_task_observed(take_spare<TaskObserved>());
       return merge(field.text, *event.mutable_task_observed());
     default:
       return Read::left_to_library;
@@ -156,7 +156,7 @@ RecordParser::Read RecordParser::read(const PackedField& field, TaskAssigned& as
 
 RecordParser::Read RecordParser::read(const PackedField& field, TaskObserved& observed) {
   if (field.tag != bytes_tag(TaskObserved::kStatusFieldNumber)) return Read::left_to_library;
-  if (!observed.has_status()) observed.unsafe_arena_set_allocated_status(spare<TaskStatus>());
+  if (!observed.has_status()) observed.unsafe_arena_set_allocated_status(take_spare<TaskStatus>());
   return merge(field.text, *observed.mutable_status());
 }
 

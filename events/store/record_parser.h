@@ -1,8 +1,8 @@
-// RecordParser: parses one record after the other into the same message, without allocating for the steps of tasks.
+// RecordParser: parses one record after the other into the same message, without allocating for task events.
 //
-// It reads the common fields of those steps itself, because libprotobuf allocates each nested message and its strings
-// anew. From the first other field on, libprotobuf merges the rest of that message. So the result is always that of
-// libprotobuf, also for fields that are added later. Threads: one.
+// libprotobuf allocates each nested message and its strings anew, so this class parses the common fields of task
+// events itself, into reused messages. At the first field that it does not handle, libprotobuf parses the rest of that
+// message. So the result equals libprotobuf's, also for fields that are added later. Threads: one.
 #pragma once
 #include <memory>
 #include <string_view>
@@ -16,7 +16,7 @@ namespace skein {
 
 class RecordParser {
  public:
-  // Valid until the next call. Null: the bytes are no record.
+  // Valid until the next call. Null: the bytes are not a valid record.
   Record* parse(std::string_view bytes);
 
  private:
@@ -24,9 +24,9 @@ class RecordParser {
 
   void clear();
   template <class Message>
-  void keep(Message* part);  // takes ownership, unless null
+  void recycle(Message* message);  // takes ownership, unless null
   template <class Message>
-  Message* spare();  // empty; the caller owns it
+  Message* take_spare();  // empty; the caller owns it
 
   template <class Message>
   Read merge(std::string_view bytes, Message& message);
@@ -43,7 +43,8 @@ class RecordParser {
   using Spares = std::tuple<std::vector<std::unique_ptr<Messages>>...>;
 
   Record record_;
-  Spares<Origin, TaskCreated, TaskAssigned, TaskObserved, TaskStatus> spares_;  // cleared parts of earlier records
+  Spares<Origin, TaskCreated, TaskAssigned, TaskObserved, TaskStatus>
+      spares_;  // cleared submessages of earlier records
 };
 
 }  // namespace skein

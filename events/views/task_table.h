@@ -3,7 +3,7 @@
 // A task is *live* (a message others may share) while it has something to do or was changed a moment ago, and *packed*
 // (its serialisation, about a quarter of the memory) once it is settled: ended, or running as wished. Reading a packed
 // task makes a new message; equal tasks need not be equal pointers. Packing happens when many tasks (kDirtyLimit) have
-// changed or when the digest is asked for; it never shows in a result.
+// changed, and in settle(); it never shows in a result.
 //
 // Invariants: ids are unique; every task is in exactly one service group, one node group (the group "" has those
 // without a node) and one slot list; sum() after settle() is the digest sum of all tasks.

@@ -76,8 +76,8 @@ TEST_F(ParallelReplayTest, GivesTheDigestOfOneFold) {
     if (record.index() % 900 == 0) record.mutable_origin()->set_command_id("repeated in other ranges");
   });
   ReplayPlan in_small_parts = plan();
-  in_small_parts.held_steps_max = 1;
-  for (const ReplayPlan& each : {ReplayPlan{}, plan(), in_small_parts, ReplayPlan{.held_steps_max = 1}}) {
+  in_small_parts.buffered_steps_max = 1;
+  for (const ReplayPlan& each : {ReplayPlan{}, plan(), in_small_parts, ReplayPlan{.buffered_steps_max = 1}}) {
     const auto replayed = replay_all(log_, log_.last(), {}, each);
     ASSERT_TRUE(replayed) << replayed.refusal().text;
     EXPECT_EQ(replayed->digest, view_.state_digest());

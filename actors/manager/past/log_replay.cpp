@@ -14,10 +14,10 @@
 namespace skein {
 namespace {
 
-// The thread of the first open range adds its results to the total after this many records, so a fault shows early.
+// The thread of the earliest unfinished range adds its results after this many records, so errors are found early.
 constexpr std::uint64_t kRecordsPerPart = 32 * kSegmentRecords;
-// A range begins with loading a stored state, and a task costs about as much there as a record does.
-constexpr std::uint64_t kRecordsOfARangeForATask = 32;
+// Each range loads a stored state first. Loading a task costs about as much as folding a record.
+constexpr std::uint64_t kRangeRecordsPerTask = 32;
 // Each thread builds its own View. These limit the memory of all Views, and the time spent on building them.
 constexpr std::size_t kReplayThreadsMax = 8;
 constexpr std::size_t kTasksInAllViews = 400'000;
@@ -71,8 +71,8 @@ class Replay {
       const auto count = scan_next_records(log_, view.index(), end, [&](const Record& each) { part.fold(view, each); });
       if (!count) return count.refusal();
       if (!meter_.add(*count)) return Refusal{Errc::unavailable, "reading the log was stopped"};
-      if (part.steps() >= plan_.held_steps_max) break;
-      if (view.index().value() - before.value() >= kRecordsPerPart && total_.adds_at_once(before)) break;
+      if (part.steps() >= plan_.buffered_steps_max) break;
+      if (view.index().value() - before.value() >= kRecordsPerPart && total_.can_add_without_waiting(before)) break;
     }
     part.end(view);
     return part;
@@ -93,9 +93,9 @@ class Replay {
 std::vector<LogIndex> choose_replay_cuts(const ReplayWork& work, std::size_t threads,
                                          const std::vector<LogIndex>& unstored) {
   const std::uint64_t records = std::max(work.last, work.after).value() - work.after.value();
-  const std::uint64_t least = std::max<std::uint64_t>(kRecordsPerPart, kRecordsOfARangeForATask * work.tasks);
-  const std::uint64_t for_each_thread = std::max<std::uint64_t>(1, records / (threads * least));
-  const std::uint64_t ranges = std::min(threads * for_each_thread, records / kRecordsPerPart + 1);
+  const std::uint64_t range_records_min = std::max<std::uint64_t>(kRecordsPerPart, kRangeRecordsPerTask * work.tasks);
+  const std::uint64_t ranges_per_thread = std::max<std::uint64_t>(1, records / (threads * range_records_min));
+  const std::uint64_t ranges = std::min(threads * ranges_per_thread, records / kRecordsPerPart + 1);
   std::vector<LogIndex> cuts;
   for (std::uint64_t range = 1; range < ranges; ++range) {
     const LogIndex cut{(work.after.value() + records / ranges * range) / kSegmentRecords * kSegmentRecords};

@@ -22,17 +22,17 @@ struct ReplayPlan {
   std::vector<LogIndex> cuts = {};                     // rising; a range ends at each, and the next begins after it
   std::function<Result<View>(LogIndex)> view_at = {};  // the state at a cut
   unsigned threads = 1;
-  // A thread that has collected so many commands and digests waits for the ranges before its own. Limits the memory.
-  std::size_t held_steps_max = 131'072;
+  // Limits memory: a thread that has buffered this many commands and digests waits until earlier ranges are done.
+  std::size_t buffered_steps_max = 131'072;
 };
 
 struct ReplayWork {
-  LogIndex after, last;   // the records between them
+  LogIndex after, last;   // the records after `after`, up to and including `last`
   std::size_t tasks = 0;  // in the present state
 };
 
-// Ends of ranges of about equal length; the same number for each thread, unless the log is short. Each is the end of
-// a segment, but none of `unstored`, which is sorted. Pure.
+// Divides the records into ranges of about equal length, and returns the cuts between them. Each thread gets the same
+// number of ranges, unless the log is short. A cut is the end of a segment that is not in `unstored` (sorted). Pure.
 std::vector<LogIndex> choose_replay_cuts(const ReplayWork& work, std::size_t threads,
                                          const std::vector<LogIndex>& unstored);
 ReplayPlan plan_replay(const PastReader& past, const ReplayWork& work);  // `past` must outlive the plan

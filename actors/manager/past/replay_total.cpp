@@ -35,7 +35,7 @@ void ReplayTotal::add(LogIndex before, Result<ReplayedPart> part) {
   added_.notify_all();
 }
 
-bool ReplayTotal::adds_at_once(LogIndex before) const {
+bool ReplayTotal::can_add_without_waiting(LogIndex before) const {
   const std::lock_guard lock{mutex_};
   return is_turn_of(before);
 }

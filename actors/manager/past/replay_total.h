@@ -49,7 +49,7 @@ class ReplayTotal {
   explicit ReplayTotal(const View& beginning);  // the state before the first record, with its commands
   // Waits until the parts up to `before` were added, so the refusal that counts is the first in the log.
   void add(LogIndex before, Result<ReplayedPart> part);
-  bool adds_at_once(LogIndex before) const;  // add() would not wait
+  bool can_add_without_waiting(LogIndex before) const;
   bool failed() const;
   Result<Replayed> result() const;  // REQUIRES: no call of add() is running
 
