@@ -194,7 +194,7 @@ void Placer::place_group(const Group& group, WallTime now, Placements& out) {
   ServiceLoad& load = table_.service(spec.service_id());
   load.forget_failures(now.ns - ServiceLoad::kFailureWindowNs);
   GroupPlacement placement{table_, load, filters, spec, now};
-  const bool small = group.size() <= kSmallGroup;
+  const bool small = group.size() <= std::max(kSmallGroup, table_.order().size() / kNodesPerWalk);
   std::size_t done = 0;
   for (; done < group.size(); ++done) {
     const auto node = placement.next(small);

@@ -10,10 +10,11 @@
 // Claims: a task that was placed counts on its node at once, for this batch and the next, until task_is() shows it
 // assigned, or ended; if its assignment never comes to be, tell by withdraw().
 //
-// Cost. Tasks of one service and spec version are placed as a group. A small group without spread preferences walks
-// the table's order of nodes by total tasks, in which its best node is the first without a task of the service:
-// O(log nodes) a task when that is among the first kWalk. Any other group makes one heap of the available nodes, once
-// in O(nodes), then O(log nodes) a task; filters look at a node when it comes up, so each node fails once a group.
+// Cost. Tasks of one service and spec version are placed as a group. A group without spread preferences that is small,
+// or much smaller than the cluster, walks the table's order of nodes by total tasks, in which its best node is the
+// first without a task of the service: O(log nodes) a task when that is among the first kWalk.
+// Any other group makes one heap of the available nodes, once in O(nodes), then O(log nodes) a task; filters look at a
+// node when it comes up, so each node fails once a group.
 // A group that does not find room looks at all nodes once to say why: callers should not retry the hopeless on every
 // change. Nothing is O(nodes * tasks). Measured: tools/bench/place_bench.
 //
@@ -65,6 +66,7 @@ struct Placements {
 class Placer {
  public:
   static constexpr std::size_t kSmallGroup = 16;
+  static constexpr std::size_t kNodesPerWalk = 8;  // a walk costs as much as putting so many nodes into a tree
   static constexpr std::size_t kWalk = 64;
 
   void upsert_node(NodePtr node) { table_.upsert(std::move(node)); }

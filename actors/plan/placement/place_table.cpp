@@ -24,24 +24,16 @@ bool same_labels(const Node& a, const Node& b) {
 
 void NodeCounts::add(Node node) {
   ++total_;
-  if (array_.empty()) {
-    for (auto& [at, count] : list_) {
-      if (at == node) {
-        ++count;
-        return;
-      }
-    }
-    list_.emplace_back(node, 1);
-    if (list_.size() <= kShort) return;
-    for (const auto& [at, count] : list_) {
-      if (at >= array_.size()) array_.resize(at + 1);
-      array_[at] = count;
-    }
-    list_ = {};
+  if (!array_.empty()) {
+    if (node >= array_.size()) array_.resize(node + 1);
+    ++array_[node];
     return;
   }
-  if (node >= array_.size()) array_.resize(node + 1);
-  ++array_[node];
+  const auto at = std::ranges::lower_bound(list_, node, {}, &Entry::node);
+  ++(at != list_.end() && at->node == node ? at : list_.insert(at, {node, 0}))->count;
+  if (list_.size() <= std::max(kShort, list_.back().node / kArraySlotsPerEntry)) return;
+  array_.resize(list_.back().node + 1);
+  for (const Entry& entry : std::exchange(list_, {})) array_[entry.node] = entry.count;
 }
 
 void NodeCounts::subtract(Node node) {
@@ -51,16 +43,13 @@ void NodeCounts::subtract(Node node) {
     --array_[node];
     return;
   }
-  const auto at = std::find_if(list_.begin(), list_.end(), [=](const auto& entry) { return entry.first == node; });
-  if (--at->second > 0) return;
-  *at = list_.back();
-  list_.pop_back();
+  const auto at = std::ranges::lower_bound(list_, node, {}, &Entry::node);
+  if (--at->count == 0) list_.erase(at);
 }
 
 std::vector<NodeCounts::Node> NodeCounts::nodes() const {
   std::vector<Node> out;
-  for (const auto& [node, count] : list_) out.push_back(node);
-  std::sort(out.begin(), out.end());
+  for (const Entry& entry : list_) out.push_back(entry.node);
   for (Node node = 0; node < array_.size(); ++node) {
     if (array_[node] > 0) out.push_back(node);
   }

@@ -5,6 +5,7 @@
 // (active tasks, id); it is current after settle().
 // Cost: a task counted or given back O(log nodes); a node joining or leaving O(nodes) once, at the next settle().
 #pragma once
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -23,29 +24,32 @@
 
 namespace skein::plan {
 
-// A count for each node that has one. A service with few tasks keeps a short list, one with many an array over all
-// node numbers: both are read once a node when a group is placed, and there may be as many services as tasks.
+// A count for each node that has one. A service on a small share of the nodes keeps a list, any other an array over
+// all node numbers: both are read once a node when a group is placed, and there may be as many services as tasks.
 class NodeCounts {
  public:
   using Node = std::uint32_t;
-  static constexpr std::size_t kShort = 16;
 
   void add(Node node);
   void subtract(Node node);  // REQUIRES of(node) > 0
   std::uint32_t of(Node node) const {
     if (!array_.empty()) return node < array_.size() ? array_[node] : 0;
-    for (const auto& [at, count] : list_) {
-      if (at == node) return count;
-    }
-    return 0;
+    const auto at = std::ranges::lower_bound(list_, node, {}, &Entry::node);
+    return at != list_.end() && at->node == node ? at->count : 0;
   }
   bool empty() const { return total_ == 0; }
   std::vector<Node> nodes() const;  // with a count, in number order
 
  private:
+  static constexpr std::uint32_t kShort = 16, kArraySlotsPerEntry = 8;
+  struct Entry {
+    Node node;
+    std::uint32_t count;
+  };
+
   std::uint64_t total_ = 0;
-  std::vector<std::pair<Node, std::uint32_t>> list_;  // in no order
-  std::vector<std::uint32_t> array_;                  // instead of the list once that was too long
+  std::vector<Entry> list_;           // by node
+  std::vector<std::uint32_t> array_;  // instead of the list once that was too long
 };
 
 // Where a service's tasks are, and where they failed.

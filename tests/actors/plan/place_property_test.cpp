@@ -107,7 +107,7 @@ class RandomPlacement : public testing::TestWithParam<std::uint64_t> {
     return node;
   }
   void change_nodes() {
-    std::string id = "n" + std::to_string(rng_.below(12));
+    std::string id = "n" + std::to_string(rng_.below(node_ids_));
     if (rng_.below(5) == 0) {
       placer_.remove_node(id);
       obvious_.nodes.erase(id);
@@ -197,6 +197,20 @@ class RandomPlacement : public testing::TestWithParam<std::uint64_t> {
     ASSERT_EQ(reason.find('(') == std::string::npos, obstacles.empty()) << reason;
   }
 
+  void check_rounds(int rounds) {
+    for (std::uint64_t i = 0; i < 14; ++i) specs_.push_back(random_spec(i));
+    for (std::uint64_t i = 0; i < node_ids_; ++i) change_nodes();
+    for (int round = 0; round < rounds; ++round) {
+      const auto batch = random_batch();
+      check(batch, placer_.place(batch, now_));
+      if (HasFatalFailure()) return;
+      for (std::uint64_t i = rng_.below(30); i > 0; --i) change_a_task();
+      for (std::uint64_t i = rng_.below(3); i > 0; --i) change_nodes();
+      now_.ns += static_cast<std::int64_t>(rng_.below(60)) * 1'000'000'000;
+    }
+  }
+
+  std::uint64_t node_ids_ = 12;
   SeededRng rng_{GetParam()};
   Placer placer_;
   ObviousPlacer obvious_;
@@ -204,17 +218,14 @@ class RandomPlacement : public testing::TestWithParam<std::uint64_t> {
   WallTime now_{1'000'000'000'000'000};
 };
 
-TEST_P(RandomPlacement, IsWhatTheObviousPlacerWouldDo) {
-  for (std::uint64_t i = 0; i < 14; ++i) specs_.push_back(random_spec(i));
-  for (int i = 0; i < 12; ++i) change_nodes();
-  for (int round = 0; round < 60; ++round) {
-    const auto batch = random_batch();
-    check(batch, placer_.place(batch, now_));
-    if (HasFatalFailure()) return;
-    for (std::uint64_t i = rng_.below(30); i > 0; --i) change_a_task();
-    for (std::uint64_t i = rng_.below(3); i > 0; --i) change_nodes();
-    now_.ns += static_cast<std::int64_t>(rng_.below(60)) * 1'000'000'000;
-  }
+TEST_P(RandomPlacement, IsWhatTheObviousPlacerWouldDo) { check_rounds(60); }
+
+// With so many nodes, every group walks the table's order.
+class RandomPlacementOnManyNodes : public RandomPlacement {};
+
+TEST_P(RandomPlacementOnManyNodes, IsWhatTheObviousPlacerWouldDo) {
+  node_ids_ = 700;
+  check_rounds(15);
 }
 
 TEST_P(RandomPlacement, ReasonsCountEveryNodeOnce) {
@@ -255,6 +266,27 @@ TEST_P(RandomPlacement, ReasonsCountEveryNodeOnce) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomPlacement, testing::Range<std::uint64_t>(1, 41));
+INSTANTIATE_TEST_SUITE_P(Seeds, RandomPlacementOnManyNodes, testing::Range<std::uint64_t>(1, 4));
+
+TEST(NodeCountsTest, CountsLikeAMapAsAListAndAsAnArray) {
+  for (const std::uint32_t nodes : {10U, 100U, 2000U}) {
+    SeededRng rng{nodes};
+    NodeCounts counts;
+    std::map<NodeCounts::Node, std::uint32_t> expected;
+    for (int step = 0; step < 1000; ++step) {
+      const auto node = static_cast<NodeCounts::Node>(rng.below(nodes));
+      const bool subtracts = expected.contains(node) && rng.below(2) == 0;
+      subtracts ? counts.subtract(node) : counts.add(node);
+      subtracts ? --expected[node] : ++expected[node];
+      ASSERT_EQ(counts.of(node), expected[node]);
+      if (expected[node] == 0) expected.erase(node);
+      std::map<NodeCounts::Node, std::uint32_t> all;
+      for (const NodeCounts::Node each : counts.nodes()) all[each] = counts.of(each);
+      ASSERT_EQ(all, expected);
+      ASSERT_TRUE(std::ranges::is_sorted(counts.nodes()));
+    }
+  }
+}
 
 }  // namespace
 }  // namespace skein::plan
