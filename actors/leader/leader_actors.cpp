@@ -20,6 +20,7 @@
 #include "actors/leader/watch_actor.h"
 #include "actors/plan/node/swarm_news.h"
 #include "events/base/check.h"
+#include "events/base/indexed_id_map.h"
 #include "events/domain/cluster.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/route_labels.h"
@@ -170,7 +171,7 @@ TaskForNode LeaderActors::for_node(const TaskPtr& task, const SpecPtr& spec, boo
 }
 
 void LeaderActors::start_nodes() {
-  std::map<std::string, std::vector<TaskForNode>> tasks;
+  IndexedIdMap<std::vector<TaskForNode>> tasks;
   for (const auto& [task, spec] : args_.seed->tasks)
     if (!task->node_id().empty()) tasks[task->node_id()].push_back(for_node(task, spec, false));
   admission_.nodes()->each([&](const NodePtr& node) {

@@ -18,6 +18,7 @@
 #include "actors/manager/past/segment_recorder.h"
 #include "actors/manager/payload_sweep.h"
 #include "actors/plan/network/freed_addresses.h"
+#include "events/base/id_map.h"
 #include "events/store/log_time.h"
 #include "events/views/access_memory.h"
 #include "events/views/digest_ledger.h"
@@ -45,6 +46,17 @@ struct ViewState {
 
 using ViewSelf = ViewActor::stateful_pointer<ViewState>;
 
+// Most of the leader's actors keep tasks by service, so this order causes far fewer cache misses than that of the ids.
+std::vector<std::pair<TaskPtr, SpecPtr>> tasks_by_service(const View& view) {
+  IdSet service_ids{std::string{}};  // a removed service keeps its specs as long as it has tasks
+  for (const SpecPtr& spec : view.specs()) service_ids.insert(spec->service_id());
+  std::vector<std::pair<TaskPtr, SpecPtr>> tasks;
+  tasks.reserve(view.task_count());
+  for (const std::string& id : service_ids)
+    for (const TaskPtr& task : view.tasks_of_service(id)) tasks.emplace_back(task, view.spec_of(*task));
+  return tasks;
+}
+
 std::shared_ptr<const LeaderSeed> seed_of(ViewSelf self, Term term) {
   const View& view = *self->state.args.view;
   auto seed = std::make_shared<LeaderSeed>();
@@ -53,7 +65,7 @@ std::shared_ptr<const LeaderSeed> seed_of(ViewSelf self, Term term) {
   seed->cluster = view.cluster();
   seed->nodes = view.nodes();
   seed->services = view.services();
-  for (const TaskPtr& task : view.tasks()) seed->tasks.emplace_back(task, view.spec_of(*task));
+  seed->tasks = tasks_by_service(view);
   seed->networks = view.networks();
   for (const AggregateRow& row : aggregate_rows())
     if (row.generic) std::ranges::move(view.objects(row.kind), std::back_inserter(seed->objects));
