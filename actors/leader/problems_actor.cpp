@@ -20,7 +20,7 @@ namespace skein {
 // The state of a round after one read of the View.
 struct ProblemRound {
   std::vector<plan::MarkedService> unread, services;
-  std::int64_t unpacked = 0;  // tasks, in all reads so far
+  std::int64_t unsettled = 0;  // tasks of services that are not settled, in all reads so far
   std::optional<std::vector<Problem>> surveyed;
 };
 
@@ -65,14 +65,14 @@ Outcome outcome_with_problems(const plan::ProblemWatch& watch, const Command& co
   return outcome;
 }
 
-void read_for_problems(ProblemsSelf self, std::vector<plan::MarkedService> unread, std::int64_t unpacked) {
+void read_for_problems(ProblemsSelf self, std::vector<plan::MarkedService> unread, std::int64_t unsettled) {
   ProblemsState& state = self->state;
   const WallTime now = state.args.world->clock->now();
-  auto round = std::make_shared<ProblemRound>(ProblemRound{std::move(unread), {}, unpacked, std::nullopt});
+  auto round = std::make_shared<ProblemRound>(ProblemRound{std::move(unread), {}, unsettled, std::nullopt});
   state.read([me = ProblemsActor{self}, round, now, survey = std::exchange(state.survey, {})](const View& view) {
     round->services = plan::read_services(view, round->unread);
     for (const plan::MarkedService& service : round->services)
-      if (service.tasks) round->unpacked += std::ssize(*service.tasks);
+      if (service.tasks) round->unsettled += static_cast<std::int64_t>(service.tasks->count());
     if (survey) round->surveyed = plan::find_surveyed_problems(view, *survey, now);
     caf::anon_send(me, ProblemsRead{round});
   });
@@ -159,11 +159,11 @@ void on_problems_read(ProblemsSelf self, const ProblemRound& round) {
   const std::int64_t now_ns = state.args.world->clock->now().ns;
   state.watch->judge(round.services, now_ns);
   if (round.surveyed) state.watch->set_surveyed(*round.surveyed, now_ns);
-  if (!round.unread.empty()) return read_for_problems(self, round.unread, round.unpacked);
+  if (!round.unread.empty()) return read_for_problems(self, round.unread, round.unsettled);
   for (const Submit& submit : std::exchange(state.answering, {}))
     submit.reply(outcome_with_problems(*state.watch, *submit.command));
   state.is_in_round = false;
-  state.round_not_before_ns = now_ns + kProblemRoundPause_ns + kProblemPausePerTask_ns * round.unpacked;
+  state.round_not_before_ns = now_ns + kProblemRoundPause_ns + kProblemPausePerTask_ns * round.unsettled;
   advance_problems(self, true);
 }
 

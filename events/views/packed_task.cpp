@@ -32,13 +32,17 @@ std::optional<PackedTaskKeys> packed_task_keys(std::string_view bytes) {
 }
 
 TaskProgress progress_of(const Task& task) {
-  return {task.desired(), task.status().state(), task.job_iteration(), task.node_id()};
+  return {task.desired(),       task.status().state(), task.slot(),
+          task.job_iteration(), task.updated_at_ns(),  task.node_id()};
 }
 
 TaskProgress progress_of(std::string_view bytes) {
   PackedFields fields{bytes};
   TaskProgress progress;
   for (PackedField field; fields.next(field) && field.number() <= Task::kJobIterationFieldNumber;) {
+    if (field.number() == Task::kUpdatedAtNsFieldNumber)
+      progress.updated_at_ns = static_cast<std::int64_t>(field.value);
+    if (field.number() == Task::kSlotFieldNumber) progress.slot = field.value;
     if (field.number() == Task::kNodeIdFieldNumber) progress.node_id = field.text;
     if (field.number() == Task::kDesiredFieldNumber) progress.desired = static_cast<TaskState>(field.value);
     if (field.number() == Task::kStatusFieldNumber) progress.state = state_in(field.text);

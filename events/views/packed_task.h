@@ -19,7 +19,8 @@ std::optional<PackedTaskKeys> packed_task_keys(std::string_view bytes);
 // The fields by which tasks are counted.
 struct TaskProgress {
   TaskState desired = TaskState{}, state = TaskState{};
-  std::uint64_t job_iteration = 0;
+  std::uint64_t slot = 0, job_iteration = 0;
+  std::int64_t updated_at_ns = 0;
   std::string_view node_id;  // points into the task that was read
 };
 TaskProgress progress_of(const Task& task);

@@ -13,10 +13,9 @@ std::vector<MarkedService> read_services(const View& view, std::vector<MarkedSer
     MarkedService& each = read.emplace_back(std::move(marked.back()));
     each.service = view.service(each.id);
     if (!each.service) continue;
-    if (each.needs_tasks || !has_settled_tasks(view, *each.service))
-      tasks += each.tasks.emplace(view.tasks_of_service(each.id)).size();
-    else
-      tasks += each.service->spec().replicated().replicas();
+    each.tasks =
+        each.needs_tasks ? ServiceTasks{view.tasks_of_service(each.id)} : read_unsettled_tasks(view, *each.service);
+    tasks += each.tasks ? each.tasks->count() : each.service->spec().replicated().replicas();
   }
   return read;
 }

@@ -22,9 +22,9 @@ namespace skein::plan {
 
 struct MarkedService {
   std::string id;
-  bool needs_tasks = false;                   // even if they are settled
-  ServicePtr service;                         // set by read_services(); null: it is gone
-  std::optional<std::vector<TaskPtr>> tasks;  // likewise; nullopt: they are settled
+  bool needs_tasks = false;           // even if they are settled
+  ServicePtr service;                 // set by read_services(); null: it is gone
+  std::optional<ServiceTasks> tasks;  // likewise; nullopt: they are settled
 };
 // A read ends with the service that reaches this, so that the View can fold records in between.
 inline constexpr std::size_t kProblemTasksPerRead = 10'000;

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
+#include <span>
 #include <string_view>
 #include <utility>
 
@@ -71,9 +73,11 @@ class ServiceCheck {
         now_ns_{now_ns},
         is_job_{service::is_job(service.spec())} {}
 
-  void check_tasks(const std::vector<TaskPtr>& tasks) {
+  void check_tasks(const ServiceTasks& read) {
+    slots_ = running_ = sound_ = read.steady_slots;
+    changed_ns_ = read.steady_changed_ns;
     std::vector<TaskWithSpec> current;
-    for (const TaskPtr& task : tasks) {
+    for (const TaskPtr& task : read.tasks) {
       if (is_job_ && task->job_iteration() != service_.job_status().iteration()) continue;
       changed_ns_ = std::max(changed_ns_, task->updated_at_ns());
       if (task->desired() != TASK_REMOVE) current.push_back({task.get(), nullptr});
@@ -83,6 +87,7 @@ class ServiceCheck {
       auto streak = failures_.by_slot.extract(slot.key);
       if (check_slot(slot, streak.empty() ? nullptr : &streak.mapped())) streaks.insert(std::move(streak));
     }
+    if (read.steady_slots > 0) streaks.merge(failures_.by_slot);  // one of them may have failed since the read
     failures_.by_slot = std::move(streaks);
     if (service_.spec().has_replicated() && slots_ < service_.spec().replicated().replicas()) {
       slots_ = service_.spec().replicated().replicas();
@@ -171,7 +176,7 @@ class ServiceCheck {
     // With start-first, the old task runs while its successors fail.
     if (runs != nullptr && (!is_failing || runs->created_at_ns() < streak->last->created_at_ns())) ++sound_;
     if (coming != nullptr && runs == nullptr) check_predecessor(slot, *coming);
-    if (coming != nullptr) check_start(*coming, runs != nullptr);
+    if (coming != nullptr) check_start(slot, *coming, runs != nullptr);
     return is_failing || (has_streak && now_ns_ < streak->last_ns + kStreakGap_ns);
   }
 
@@ -228,12 +233,23 @@ class ServiceCheck {
     return true;
   }
 
-  void check_start(const Task& task, bool slot_runs) {
+  // If the task replaces one that was lost with its node, the slot has been vacant since that went down.
+  std::int64_t vacant_since_ns(const Slot& slot, const Task& coming) const {
+    for (const TaskWithSpec& entry : slot.tasks) {
+      if (entry.task->id() != coming.replaces() || ended(*entry.task)) continue;
+      const NodePtr node = node_of_(entry.task->node_id());
+      if (is_known_as_down(node)) return std::min(node->down_since_ns(), coming.created_at_ns());
+    }
+    return coming.created_at_ns();
+  }
+
+  void check_start(const Slot& slot, const Task& task, bool slot_runs) {
     const std::string& error = task.status().error();
     const std::int64_t since_ns = task.created_at_ns();
     if (task.status().state() <= TASK_PENDING && !error.empty() && !waited_for_service(task)) {
       if (is_over(since_ns + (error.starts_with("no suitable node") ? kPlacingGrace_ns : kWaitingGrace_ns)))
-        add("service-unplaceable", slot_runs ? "a new task has no node" : "a task has no node", error, since_ns, &task);
+        add("service-unplaceable", slot_runs ? "a new task has no node" : "a task has no node", error,
+            slot_runs ? since_ns : vacant_since_ns(slot, task), &task);
       return;
     }
     const HealthConfig& health = service_.spec().task().container().healthcheck();
@@ -289,19 +305,35 @@ void ServiceFailures::note(const Service& service, const TaskPtr& task) {
   if (!last || last->status().at_ns() <= at_ns) last = task;
 }
 
-bool has_settled_tasks(const View& view, const Service& service) {
-  if (!service.spec().has_replicated()) return false;
-  std::uint64_t runs = 0;
-  for (const TaskProgress& task : view.progress_in_service(service.id())) {
-    if (!is_runnable_desired(task.desired)) continue;
-    if (task.state != TASK_RUNNING || is_known_as_down(view.node(task.node_id))) return false;
-    ++runs;
+std::optional<ServiceTasks> read_unsettled_tasks(const View& view, const Service& service) {
+  if (!service.spec().has_replicated()) return ServiceTasks{view.tasks_of_service(service.id())};
+  std::vector<TaskProgress> all = view.progress_in_service(service.id());
+  const auto is_wanted = [](const TaskProgress& task) { return is_runnable_desired(task.desired); };
+  const auto needs_a_look = [&](const TaskProgress& task) {
+    return is_wanted(task) && (task.state != TASK_RUNNING || is_known_as_down(view.node(task.node_id)));
+  };
+  if (std::cmp_equal(std::ranges::count_if(all, is_wanted), service.spec().replicated().replicas()) &&
+      std::ranges::none_of(all, needs_a_look))
+    return std::nullopt;
+  ServiceTasks read;
+  std::ranges::sort(all, {}, &TaskProgress::slot);
+  for (auto first = all.begin(); first != all.end();) {
+    const auto end = std::ranges::upper_bound(first, all.end(), first->slot, {}, &TaskProgress::slot);
+    const std::span<const TaskProgress> slot{first, end};
+    if (std::ranges::count_if(slot, is_wanted) == 1 && std::ranges::none_of(slot, needs_a_look)) {
+      ++read.steady_slots;
+      for (const TaskProgress& task : slot)
+        read.steady_changed_ns = std::max(read.steady_changed_ns, task.updated_at_ns);
+    } else {
+      std::ranges::move(view.tasks_in_slot(service.id(), first->slot), std::back_inserter(read.tasks));
+    }
+    first = end;
   }
-  return runs == service.spec().replicated().replicas();
+  return read;
 }
 
-ServiceFindings find_service_problems(const Service& service, const std::vector<TaskPtr>* tasks,
-                                      ServiceFailures& failures, const ProblemNodeOf& node_of, std::int64_t now_ns) {
+ServiceFindings find_service_problems(const Service& service, const ServiceTasks* tasks, ServiceFailures& failures,
+                                      const ProblemNodeOf& node_of, std::int64_t now_ns) {
   ServiceCheck check{service, failures, node_of, now_ns};
   if (tasks != nullptr) check.check_tasks(*tasks);
   check.check_update();

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,10 +43,19 @@ struct ServiceFindings {
 
 using ProblemNodeOf = std::function<NodePtr(const std::string& node_id)>;  // null: unknown
 
-// Whether its tasks need no closer look: as many run as are wanted, and none is on its way. Unpacks no task.
-bool has_settled_tasks(const View& view, const Service& service);
-// `tasks`: all of the service; nullptr: they are settled, and `failures` is empty. Forgets streaks that are over.
-ServiceFindings find_service_problems(const Service& service, const std::vector<TaskPtr>* tasks,
-                                      ServiceFailures& failures, const ProblemNodeOf& node_of, std::int64_t now_ns);
+// The tasks of a service. Steady slots may be left out: those whose only wanted task runs on a node that is not down.
+struct ServiceTasks {
+  std::vector<TaskPtr> tasks;
+  std::uint64_t steady_slots = 0;      // that are left out
+  std::int64_t steady_changed_ns = 0;  // the last change of a task in those
+
+  std::uint64_t count() const { return tasks.size() + steady_slots; }
+};
+// For a service without recent failures. It unpacks no task of a replicated service's steady slots.
+// nullopt: the tasks are settled. As many run as are wanted, and none is on its way.
+std::optional<ServiceTasks> read_unsettled_tasks(const View& view, const Service& service);
+// `tasks`: nullptr if they are settled, and `failures` is empty. Forgets streaks that are over.
+ServiceFindings find_service_problems(const Service& service, const ServiceTasks* tasks, ServiceFailures& failures,
+                                      const ProblemNodeOf& node_of, std::int64_t now_ns);
 
 }  // namespace skein::plan

@@ -302,6 +302,25 @@ TEST_F(ProblemWatchTest, ATaskOnANodeThatIsDownDoesNotRun) {
   EXPECT_THAT(present(), ElementsAre("node-down", "service-replicas")) << "its replacement is held back";
 }
 
+TEST_F(ProblemWatchTest, AReplacementWithoutANodeIsAProblemSinceTheOldNodeWentDown) {
+  event("node").mutable_node_joined();
+  create();
+  add_task();
+  assign("node");
+  observe(TASK_RUNNING);
+  event("node").mutable_node_status_changed()->mutable_status()->set_state(NodeStatus::DOWN);
+  commit();
+  const std::int64_t down_ns = now_ns;
+  pass(14);
+  keeps_history = true;
+  add_task();
+  observe(TASK_PENDING, "no suitable node");
+  pass(18);
+  ASSERT_THAT(present(), ElementsAre("node-down", "service-unplaceable"));
+  EXPECT_EQ(watch.book().present().back().since_ns(), down_ns);
+  EXPECT_THAT(logged, ElementsAre("+node-down", "+service-unplaceable"));
+}
+
 TEST_F(ProblemWatchTest, PowerCutsAreNoCrashLoop) {
   create();
   add_task();
