@@ -270,14 +270,15 @@ Result<ReplayReport> ManagerGateway::replay(const LogWatch& watch) {
 
 Result<ReplayReport> ManagerGateway::replay_once(const LogWatch& watch) {
   ReplayReport report;
-  std::size_t tasks = 0;
+  ReplayWork work;
+  const LogIndex after = prev(manager_.log->first());
   read([&](const View& view) {
     report.index = view.index();
     report.live_digest = view.state_digest();
-    tasks = view.task_count();
+    work = replay_work(view, after);
   });
   const auto begin = std::chrono::steady_clock::now();
-  const ReplayPlan plan = plan_replay(*manager_.past, {prev(manager_.log->first()), report.index, tasks});
+  const ReplayPlan plan = plan_replay(*manager_.past, work);
   Result<Replayed> replayed = replay_all(*manager_.log, report.index, watch, plan);
   if (!replayed) return replayed.refusal();
   if (replayed->lacks_values && replayed->digest != report.live_digest)

@@ -27,7 +27,7 @@ Result<std::size_t> PayloadSweep::run(EventLog& log) const {
   for (const Object& object : objects_) keep(payloads_in_part(object.message()));
   for (const SpecPtr& spec : specs_) keep(payloads_in_part(*spec));
   for (LogIndex from = next(index_); !unnamed.empty() && from <= log.last();) {
-    Result<std::size_t> count = log.scan(from, {}, [&](const Record& record) { keep(payloads_in(record)); });
+    Result<std::size_t> count = log.scan(from, {}, {[&](const Record& record) { keep(payloads_in(record)); }});
     if (!count || *count == 0) return count;
     from = LogIndex{from.value() + *count};
   }

@@ -1,10 +1,11 @@
 // PackedFields: reads the fields of a serialised message in their order. It is for many small messages, because
 // protobuf's reader takes several times as long to begin with each. Groups, which proto3 lacks, count as damage.
 #pragma once
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
+
+#include "events/base/varint.h"
 
 namespace skein {
 
@@ -18,66 +19,48 @@ struct PackedField {
 
 class PackedFields {
  public:
-  explicit PackedFields(std::string_view bytes) : rest_{bytes} {}
+  explicit PackedFields(std::string_view bytes) : at_{bytes.data()}, end_{bytes.data() + bytes.size()} {}
 
   // False at the end and at damage. Always inlined, so that the field stays in registers.
   [[gnu::always_inline]] bool next(PackedField& field) {
-    if (rest_.empty()) return false;
-    const std::uint64_t tag = varint(kVarint32BytesMax);
+    if (at_ == end_) return false;
+    const std::uint64_t tag = varint<kVarint32BytesMax>();
     field = {tag, 0, {}};
     switch (tag & 7) {
-      case 0:
-        field.value = varint(kVarint64BytesMax);
+      case kNumberWireType:
+        field.value = varint<kVarint64BytesMax>();
         break;
-      case 1:
-        take(sizeof(std::uint64_t));
+      case kBytesWireType:
+        field.text = take(varint<kVarint32BytesMax>());
         break;
-      case 2:
-        field.text = take(varint(kVarint32BytesMax));
-        break;
-      case 5:
-        take(sizeof(std::uint32_t));
-        break;
-      default:
-        damaged_ = true;
+        [[unlikely]] default : damaged_ |= (tag & 3) != 1;  // types 1 and 5 have a fixed size
+        take((tag & 4) == 0 ? sizeof(std::uint64_t) : sizeof(std::uint32_t));
     }
     return !damaged_;
   }
   bool damaged() const { return damaged_; }
-  std::string_view rest() const { return rest_; }  // after the last field that next() gave
+  // After the last field that next() gave.
+  [[gnu::always_inline]] std::string_view rest() const { return {at_, static_cast<std::size_t>(end_ - at_)}; }
 
  private:
-  // libprotobuf's limits. Tags and sizes have 32 bits.
-  static constexpr unsigned kVarint32BytesMax = 5, kVarint64BytesMax = 10;
-
-  [[gnu::always_inline]] std::uint64_t varint(unsigned bytes_max) {
-    if (rest_.empty() || static_cast<unsigned char>(rest_.front()) >= 0x80) return long_varint(bytes_max);
-    const auto value = static_cast<unsigned char>(rest_.front());
-    rest_.remove_prefix(1);
+  template <int BytesMax>
+  [[gnu::always_inline]] std::uint64_t varint() {
+    std::uint64_t value = 0;
+    if (!read_varint<BytesMax>(at_, end_, value)) [[unlikely]]
+      damaged_ = true;
     return value;
   }
-  [[gnu::always_inline]] std::uint64_t long_varint(unsigned bytes_max) {
-    const std::size_t size = std::min<std::size_t>(rest_.size(), bytes_max);
-    std::uint64_t value = 0;
-    for (std::size_t at = 0; at < size; ++at) {
-      const auto byte = static_cast<unsigned char>(rest_[at]);
-      value |= std::uint64_t{byte & 0x7FU} << (7 * at);
-      if (byte >= 0x80) continue;
-      rest_.remove_prefix(at + 1);
-      return value;
-    }
-    damaged_ = true;
-    return 0;
-  }
   [[gnu::always_inline]] std::string_view take(std::uint64_t size) {
-    damaged_ |= size > rest_.size();
-    if (damaged_) return {};
-    const std::string_view taken = rest_.substr(0, size);
-    rest_.remove_prefix(size);
-    return taken;
+    if (size > static_cast<std::uint64_t>(end_ - at_)) [[unlikely]] {
+      damaged_ = true;
+      return {};
+    }
+    at_ += size;
+    return {at_ - size, size};
   }
 
-  std::string_view rest_;
+  const char* at_;
+  const char* end_;
   bool damaged_ = false;
 };
 

@@ -4,16 +4,12 @@
 
 #include "events/domain/logged_text.h"
 #include "events/domain/stamp.h"
+#include "events/domain/task_messages.h"
 #include "events/domain/task_state.h"
 
 namespace skein::task {
 namespace {
 
-// The words `docker service ps --no-trunc` and `docker inspect` show for states that managers write.
-constexpr const char* kCreated = "created";
-constexpr const char* kPending = "pending task scheduling";
-constexpr const char* kAssigned = "scheduler assigned task to node";
-constexpr const char* kConfirmed = "scheduler confirmed task can run on preassigned node";
 constexpr const char* kNeverAssigned = "shut down before it was assigned to a node";
 
 Decision one(Event event) {
@@ -54,7 +50,7 @@ bool says_the_same(const TaskStatus& a, TaskStatus b) {
   return same(a, b);
 }
 
-void replace_status(Task& task, TaskState state, const char* message, const RecordHead& head) {
+void replace_status(Task& task, TaskState state, std::string_view message, const RecordHead& head) {
   TaskStatus& status = *task.mutable_status();
   status.Clear();
   status.set_state(state);
@@ -71,7 +67,7 @@ void fold(Task& state, const TaskCreated& created, const RecordHead& head) {
   state.set_job_iteration(created.job_iteration());
   state.set_start_not_before_ns(created.start_not_before_ns());
   state.set_replaces(created.replaces());
-  replace_status(state, created.state(), created.state() == TASK_NEW ? kCreated : kPending, head);
+  replace_status(state, created.state(), created_message(created.state()), head);
 }
 
 void fold(Task& state, const TaskAssigned& assigned, const RecordHead& head) {
@@ -79,7 +75,7 @@ void fold(Task& state, const TaskAssigned& assigned, const RecordHead& head) {
   state.set_node_id(assigned.node_id());
   *state.mutable_networks() = assigned.networks();
   *state.mutable_generic() = assigned.generic();
-  replace_status(state, TASK_ASSIGNED, preset ? kConfirmed : kAssigned, head);
+  replace_status(state, TASK_ASSIGNED, assigned_message(preset), head);
 }
 
 void fold(Task& state, const TaskObserved& seen, const RecordHead& head) {

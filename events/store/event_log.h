@@ -30,6 +30,8 @@
 
 namespace skein {
 
+struct TaskSteps;
+
 using RecordPtr = std::shared_ptr<const Record>;
 
 // What Raft must never forget (Raft paper, figure 2: persistent state).
@@ -103,11 +105,14 @@ class EventLog {
   }
   // Gives `visit` the records that read() would return, one by one, and returns their number. After a refusal, it may
   // have got those before the damage. `visit` must not keep the record, wait, or call this log.
-  using RecordVisit = std::function<void(const Record&)>;
+  struct RecordVisit {
+    std::function<void(const Record&)> parsed;
+    std::function<void(const TaskSteps&)> task_steps = {};  // if set, a log may give records in this form instead
+  };
   virtual Result<std::size_t> scan(LogIndex from, ReadBounds bounds, const RecordVisit& visit) const {
     const auto records = read(from, bounds);
     if (!records) return records.refusal();
-    for (const RecordPtr& record : *records) visit(*record);
+    for (const RecordPtr& record : *records) visit.parsed(*record);
     return records->size();
   }
   // The term of the record at `index`, base included; not_found outside.

@@ -57,12 +57,8 @@ void Fold::fold_all_but_tasks() {
 }
 
 void Fold::finish() {
-  tables_.tasks.pack_now_and_then();
-  tables_.specs.drop_unnamed();
   tables_.commands.note(record_);
-  tables_.index = record_.index();
-  tables_.term = record_.term();
-  tables_.at_ns = record_.at_ns();
+  tables_.end_record(head_, record_.term());
   tables_.record_digest = record_.digest();
 }
 
@@ -187,9 +183,7 @@ TaskTable::Number Fold::fold_task(const Event& event, TaskTable::Number number) 
   }
   if (number == TaskTable::kNone) return number;
   if (event.has_task_reaped()) {
-    const PackedTaskKeys keys = tables_.tasks.keys(number);
-    tables_.specs.task_gone(keys.service_id, keys.spec_version);
-    tables_.tasks.remove(number);
+    tables_.remove_task(number);
     return TaskTable::kNone;
   }
   task::evolve(tables_.tasks.edit(number), event, head_);

@@ -1,12 +1,19 @@
 #include "events/views/task_groups.h"
 
 #include "events/base/check.h"
+#include "events/views/id_hash.h"
 
 namespace skein {
+namespace {
+
+// The group of tasks without a node is emptied and filled again all the time, so a small list is kept for the next use.
+constexpr std::size_t kReusedMembersMax = 16;
+
+}  // namespace
 
 TaskGroups::Seat TaskGroups::join(std::string_view id, std::uint32_t task) {
-  const auto known = numbers_.find(id);
-  const std::uint32_t group = known == numbers_.end() ? open(id) : known->second;
+  std::uint32_t group = number(id);
+  if (group == kNoTask) group = open(id);
   auto& members = groups_[group].members;
   members.push_back(task);
   return Seat{group, static_cast<std::uint32_t>(members.size() - 1)};
@@ -21,7 +28,7 @@ std::uint32_t TaskGroups::open(std::string_view id) {
     free_.pop_back();
   }
   groups_[group].id = id;
-  numbers_.emplace(std::string{id}, group);
+  by_id_.insert(group, hash_of_id(id));
   return group;
 }
 
@@ -33,22 +40,21 @@ std::uint32_t TaskGroups::leave(Seat seat) {
   group.members[seat.at] = last;
   group.members.pop_back();
   if (group.members.empty()) {
-    numbers_.erase(group.id);
-    group = Group{};
+    by_id_.erase(seat.group, hash_of_id(group.id));
+    if (group.members.capacity() > kReusedMembersMax) group.members.shrink_to_fit();
     free_.push_back(seat.group);
   }
   return moved ? last : kNoTask;
 }
 
 std::span<const std::uint32_t> TaskGroups::members(std::string_view id) const {
-  const auto known = numbers_.find(id);
-  if (known == numbers_.end()) return {};
-  return groups_[known->second].members;
+  const std::uint32_t group = number(id);
+  if (group == kNoTask) return {};
+  return groups_[group].members;
 }
 
 std::uint32_t TaskGroups::number(std::string_view id) const {
-  const auto known = numbers_.find(id);
-  return known == numbers_.end() ? kNoTask : known->second;
+  return by_id_.find(hash_of_id(id), [&](std::uint32_t group) { return groups_[group].id == id; });
 }
 
 }  // namespace skein

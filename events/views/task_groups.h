@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-#include "events/views/string_hash.h"
+#include "events/views/number_index.h"
 
 namespace skein {
 
@@ -21,7 +21,7 @@ class TaskGroups {
     std::uint32_t group = 0;
     std::uint32_t at = 0;
   };
-  static constexpr std::uint32_t kNoTask = 0xFFFFFFFF;
+  static constexpr std::uint32_t kNoTask = NumberIndex::kNone;
 
   Seat join(std::string_view id, std::uint32_t task);
   // Returns the task that now sits at `seat.at` (its place has to be updated), or kNoTask.
@@ -29,7 +29,7 @@ class TaskGroups {
 
   const std::string& id(std::uint32_t group) const { return groups_[group].id; }
   std::span<const std::uint32_t> members(std::string_view id) const;
-  bool contains(std::string_view id) const { return numbers_.contains(id); }
+  bool contains(std::string_view id) const { return number(id) != kNoTask; }
   // The number of the group with this id, or kNoTask.
   std::uint32_t number(std::string_view id) const;
 
@@ -42,7 +42,7 @@ class TaskGroups {
 
   std::vector<Group> groups_;
   std::vector<std::uint32_t> free_;
-  StringMap<std::uint32_t> numbers_;
+  NumberIndex by_id_;
 };
 
 }  // namespace skein

@@ -10,11 +10,13 @@
 #include "events/base/id_map.h"
 #include "events/views/aggregates.h"
 #include "events/views/copy_on_write.h"
+#include "events/views/id_hash.h"
 
 namespace skein {
 namespace {
 
-std::uint32_t hash_of_id(std::string_view id) { return static_cast<std::uint32_t>(XXH3_64bits(id.data(), id.size())); }
+// Enough for a digest, a node and a container id, so that most tasks of a replay are allocated once.
+constexpr std::size_t kRoomForChanges = 160;
 
 std::uint32_t hash_of_slot(std::uint32_t service, std::uint64_t slot) {
   return static_cast<std::uint32_t>(XXH3_64bits_withSeed(&slot, sizeof slot, service));
@@ -42,7 +44,7 @@ PackedTaskKeys TaskTable::keys(Number task) const {
     const Task& t = c.live->task;
     return {t.id(), t.service_id(), t.node_id(), t.spec_version(), t.slot()};
   }
-  const std::optional<PackedTaskKeys> read = packed_task_keys({c.packed.get(), c.packed_size});
+  const std::optional<PackedTaskKeys> read = packed_task_keys(bytes_of(c));
   CHECK(read, "a stored task is damaged");
   return *read;
 }
@@ -88,6 +90,42 @@ void TaskTable::add_packed(std::string_view bytes, const PackedTaskKeys& keys) {
   sum_ += DigestSum::of(DigestKind::task, bytes);
 }
 
+void TaskTable::add_changing(std::string_view bytes, const PackedTaskKeys& keys) {
+  const Number number = take_cell();
+  replace_bytes(number, bytes);
+  file(number, keys);
+  note_dirty(number);
+}
+
+DigestSum TaskTable::counted(const Cell& c) {
+  if (c.live) return c.live->counted;
+  if (c.dirty) return {};
+  if (c.room == 0) return DigestSum::of(DigestKind::task, bytes_of(c));
+  DigestSum digest;
+  std::memcpy(static_cast<void*>(&digest), &c.packed[c.packed_size], sizeof digest);
+  return digest;
+}
+
+std::string_view TaskTable::edit_bytes(Number task) {
+  Cell& c = cell(task);
+  if (c.live || !c.dirty) sum_ -= counted(c);
+  if (c.live) pack(c, serialise(c.live->task));
+  note_dirty(task);
+  return bytes_of(c);
+}
+
+void TaskTable::replace_bytes(Number task, std::string_view bytes) {
+  Cell& c = cell(task);
+  std::size_t capacity = c.packed_size + c.room;
+  if (capacity < bytes.size() + sizeof(DigestSum) || capacity > bytes.size() + 2 * kRoomForChanges) {
+    capacity = bytes.size() + kRoomForChanges;
+    c.packed = std::make_unique_for_overwrite<char[]>(capacity);
+  }
+  c.packed_size = static_cast<std::uint32_t>(bytes.size());
+  c.room = static_cast<std::uint16_t>(capacity - bytes.size());
+  std::memcpy(c.packed.get(), bytes.data(), bytes.size());
+}
+
 Task& TaskTable::edit(Number task) {
   Cell& c = cell(task);
   if (!c.live) make_live(c);
@@ -97,10 +135,10 @@ Task& TaskTable::edit(Number task) {
 }
 
 void TaskTable::make_live(Cell& c) {
-  const std::string_view bytes{c.packed.get(), c.packed_size};
-  c.live = std::make_shared<LiveTask>();
-  CHECK(c.live->task.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())));
-  c.live->counted = DigestSum::of(DigestKind::task, bytes);
+  auto live = std::make_shared<LiveTask>();
+  CHECK(live->task.ParseFromArray(c.packed.get(), static_cast<int>(c.packed_size)));
+  live->counted = counted(c);
+  c.live = std::move(live);
   c.packed.reset();
 }
 
@@ -109,9 +147,10 @@ void TaskTable::note_dirty(Number task) {
   dirty_.push_back(task);
 }
 
-void TaskTable::edited(Number task) {
+void TaskTable::edited(Number task) { set_node(task, cell(task).live->task.node_id()); }
+
+void TaskTable::set_node(Number task, std::string_view node_id) {
   Cell& c = cell(task);
-  const std::string& node_id = c.live->task.node_id();
   if (by_node_.id(c.node.group) == node_id) return;
   const Number moved = by_node_.leave(c.node);
   if (moved != kNone) cell(moved).node.at = c.node.at;
@@ -120,7 +159,7 @@ void TaskTable::edited(Number task) {
 
 void TaskTable::remove(Number task) {
   Cell& c = cell(task);
-  sum_ -= c.live ? c.live->counted : DigestSum::of(DigestKind::task, {c.packed.get(), c.packed_size});
+  sum_ -= counted(c);
   unlink_slot(task);
   leave_groups(task);
   by_id_.erase(task, c.id_hash);
@@ -224,7 +263,7 @@ std::vector<TaskProgress> TaskTable::progress(std::span<const Number> members) c
   out.reserve(members.size());
   for (const Number task : members) {
     const Cell& c = cell(task);
-    out.push_back(c.live ? progress_of(c.live->task) : progress_of({c.packed.get(), c.packed_size}));
+    out.push_back(c.live ? progress_of(c.live->task) : progress_of(bytes_of(c)));
   }
   return out;
 }
@@ -262,13 +301,9 @@ std::vector<TaskTable::Number> TaskTable::with_container(std::string_view id_pre
   return sorted(out);
 }
 
-void TaskTable::settle(Packing packing) {
-  const bool packs = packing == Packing::always || size() > kDirtyLimit;
-  for (const Number n : dirty_) {
-    if (!cell(n).dirty) continue;
-    count(cell(n));
-    if (packs && is_settled(cell(n).live->task)) pack(cell(n), buffer_);
-  }
+void TaskTable::settle() {
+  for (const Number n : dirty_)
+    if (cell(n).dirty) count(cell(n));
   dirty_.clear();
   pack_at_ = kDirtyLimit;
 }
@@ -277,27 +312,33 @@ void TaskTable::pack_settled() {
   std::erase_if(dirty_, [this](Number n) {
     Cell& c = cell(n);
     if (!c.dirty) return true;
-    if (!is_settled(c.live->task)) return false;
+    if (c.live && !is_settled(c.live->task)) return false;
     count(c);
-    pack(c, buffer_);
     return true;
   });
   pack_at_ = std::max(kDirtyLimit, 2 * dirty_.size());
 }
 
-// Leaves the serialisation of the task in buffer_.
+// Brings sum_ up to date for a changed task, and packs it if it is settled.
 void TaskTable::count(Cell& c) {
-  LiveTask& live = *c.live;
-  buffer_.resize(live.task.ByteSizeLong());
-  live.task.SerializeWithCachedSizesToArray(reinterpret_cast<std::uint8_t*>(buffer_.data()));
-  sum_ -= live.counted;
-  live.counted = DigestSum::of(DigestKind::task, buffer_);
-  sum_ += live.counted;
+  const std::string_view bytes = c.live ? serialise(c.live->task) : bytes_of(c);
+  const DigestSum digest = DigestSum::of(DigestKind::task, bytes);
+  sum_ += digest;
   c.dirty = false;
+  if (!c.live) return (void)std::memcpy(&c.packed[c.packed_size], &digest, sizeof digest);
+  sum_ -= std::exchange(c.live->counted, digest);
+  if (is_settled(c.live->task)) pack(c, bytes);
+}
+
+std::string_view TaskTable::serialise(const Task& task) {
+  buffer_.resize(task.ByteSizeLong());
+  task.SerializeWithCachedSizesToArray(reinterpret_cast<std::uint8_t*>(buffer_.data()));
+  return buffer_;
 }
 
 void TaskTable::pack(Cell& c, std::string_view bytes) {
   c.packed_size = static_cast<std::uint32_t>(bytes.size());
+  c.room = 0;
   c.packed = std::make_unique_for_overwrite<char[]>(bytes.size());
   std::memcpy(c.packed.get(), bytes.data(), bytes.size());
   c.live.reset();

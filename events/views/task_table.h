@@ -3,7 +3,7 @@
 // A task is *live* (a message others may share) while it has something to do or was changed a moment ago, and *packed*
 // (its serialisation, about a quarter of the memory) once it is settled: ended, or running as wished. Reading a packed
 // task makes a new message; equal tasks need not be equal pointers. Packing happens when many tasks (kDirtyLimit) have
-// changed, and in settle(); it never shows in a result.
+// changed, and in settle(); it never shows in a result. A task that is changed by edit_bytes() stays packed.
 //
 // Invariants: ids are unique; every task is in exactly one service group, one node group (the group "" has those
 // without a node) and one slot list; sum() after settle() is the digest sum of all tasks.
@@ -42,10 +42,15 @@ class TaskTable {
   Number add(Task task);
   // The same from what append_bytes gave; `keys` are of these bytes.
   void add_packed(std::string_view bytes, const PackedTaskKeys& keys);
+  void add_changing(std::string_view bytes, const PackedTaskKeys& keys);  // likewise, but it is hashed only by settle()
   // Writable until the next call of anything here; others' pointers do not see the change. REQUIRES: id, service_id,
   // slot and spec_version stay as they are. Afterwards call edited().
   Task& edit(Number task);
   void edited(Number task);  // re-files the task under its node
+  // The same for the serialised task: replace_bytes() follows edit_bytes(), and set_node() if the node has changed.
+  std::string_view edit_bytes(Number task);
+  void replace_bytes(Number task, std::string_view bytes);
+  void set_node(Number task, std::string_view node_id);
   void remove(Number task);
 
   std::shared_ptr<const Task> get(Number task) const;
@@ -68,10 +73,8 @@ class TaskTable {
   // A note the fold may leave on a task for the length of one record.
   std::uint32_t& mark(Number task) { return cell(task).mark; }
 
-  // Brings sum() up to date and packs what is settled: O(tasks changed since the last time). `in_large_table` packs
-  // only if there are more than kDirtyLimit tasks; it is for a short-lived table whose tasks soon change again.
-  enum class Packing { always, in_large_table };
-  void settle(Packing packing);
+  // Brings sum() up to date and packs what is settled: O(tasks changed since the last time).
+  void settle();
   // Packs what is settled once enough has changed. What is still under way is neither hashed nor looked at again until
   // as much has changed once more: amortised O(1) a change.
   void pack_now_and_then() {
@@ -96,7 +99,9 @@ class TaskTable {
     Number slot_before = kNone;
     Number slot_after = kNone;
     std::uint32_t mark = kNone;
-    bool dirty = false;
+    // Bytes after the packed task, if replace_bytes() has written it. They hold its digest while it is not dirty.
+    std::uint16_t room = 0;
+    bool dirty = false;  // changed since it was counted; sum_ then holds nothing for a packed task
   };
   static constexpr std::size_t kChunk = 1'024;
 
@@ -104,10 +109,13 @@ class TaskTable {
   const Cell& cell(Number task) const { return (*chunks_[task / kChunk])[task % kChunk]; }
   Number take_cell();
   void file(Number task, const PackedTaskKeys& keys);
-  void make_live(Cell& cell);
+  static std::string_view bytes_of(const Cell& cell) { return {cell.packed.get(), cell.packed_size}; }
+  static DigestSum counted(const Cell& cell);  // what sum_ holds for it
+  static void make_live(Cell& cell);
   void note_dirty(Number task);
   void pack_settled();
   void count(Cell& cell);
+  std::string_view serialise(const Task& task);  // valid until the next call
   static void pack(Cell& cell, std::string_view bytes);
   void join_node(Number task, std::string_view node_id);
   void leave_groups(Number task);

@@ -38,16 +38,30 @@ void ViewTables::index_names() {
   });
 }
 
-DigestSum ViewTables::settle(TaskTable::Packing packing) {
+DigestSum ViewTables::settle() {
   DigestSum total;
   each_table(*this, [&](const AggregateRow&, auto& table) {
     table.settle();
     total += table.sum();
   });
-  tasks.settle(packing);
+  tasks.settle();
   for (const DigestSum& sum : {tasks.sum(), specs.sum(), commands.sum(), removals.sum()}) total += sum;
   if (cluster) total += skein::state_digest(DigestKind::cluster, *cluster);
   return total;
+}
+
+void ViewTables::remove_task(TaskTable::Number task) {
+  const PackedTaskKeys keys = tasks.keys(task);
+  specs.task_gone(keys.service_id, keys.spec_version);
+  tasks.remove(task);
+}
+
+void ViewTables::end_record(const RecordHead& head, std::uint64_t record_term) {
+  tasks.pack_now_and_then();
+  specs.drop_unnamed();
+  index = head.index;
+  term = record_term;
+  at_ns = head.at_ns;
 }
 
 View::View() : state_{std::make_unique<State>()} {}
@@ -63,10 +77,10 @@ Term View::term() const { return Term{state_->term}; }
 const std::vector<TimeSetBack>& View::set_back() const { return state_->set_back; }
 WallTime View::time() const { return WallTime{state_->at_ns}; }
 const std::string& View::record_digest() const { return state_->record_digest; }
-std::string View::state_digest() const { return state_->settle(TaskTable::Packing::always).bytes(); }
+std::string View::state_digest() const { return state_->settle().bytes(); }
 
 DigestSum View::digest_without_commands() const {
-  DigestSum sum = state_->settle(TaskTable::Packing::in_large_table);
+  DigestSum sum = state_->settle();
   sum -= state_->commands.sum();
   return sum;
 }

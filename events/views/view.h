@@ -37,6 +37,7 @@ class ChangedIds;
 class DigestSum;
 class Erasures;
 class StateDelta;
+struct TaskSteps;
 
 using ClusterPtr = std::shared_ptr<const Cluster>;
 using NodePtr = std::shared_ptr<const Node>;
@@ -78,7 +79,9 @@ class View {
   // first all but tasks, then tasks, each in the order of the record's events. Events of the log itself
   // (TermStarted ...) change no aggregate. What was born and ended within the record is there, as removed.
   std::vector<Change> apply(const Record& record);
-  void advance(const Record& record);  // the same, for a caller that needs no changes
+  // The same, for a caller that needs no changes.
+  void advance(const Record& record);
+  void advance(const TaskSteps& record);
 
   LogIndex index() const;
   Term term() const;

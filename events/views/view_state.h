@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "events/domain/packed_task_editor.h"
 #include "events/proto/state.pb.h"
 #include "events/views/aggregate_table.h"
 #include "events/views/command_memory.h"
@@ -50,6 +51,7 @@ struct ViewTables {
   SpecTable specs;
   CommandMemory commands;
   RemovalMemory removals;
+  PackedTaskEditor task_editor;  // holds only buffers
 
   // Of the log itself, not covered by the digest.
   std::vector<RaftPeer> managers;
@@ -70,8 +72,10 @@ struct ViewTables {
   AggregateTable<Node>& nodes() { return std::get<AggregateTable<Node>>(of(Aggregate::node).states); }
   const AggregateTable<Service>& services() const { return table<Service>(Aggregate::service); }
 
-  void index_names();                            // after the tables were filled from a snapshot or from deltas
-  DigestSum settle(TaskTable::Packing packing);  // brings all sums up to date and adds them
+  void index_names();  // after the tables were filled from a snapshot or from deltas
+  DigestSum settle();  // brings all sums up to date and adds them
+  void remove_task(TaskTable::Number task);
+  void end_record(const RecordHead& head, std::uint64_t record_term);  // the caller sets record_digest
 };
 
 // Calls visit(row, AggregateTable<State>&) for each kind that has a table, in the order of Aggregate.

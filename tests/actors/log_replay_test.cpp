@@ -4,8 +4,10 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <deque>
 #include <functional>
 
+#include "events/domain/task_steps.h"
 #include "events/proto/history.pb.h"
 #include "events/store/chain.h"
 #include "events/store/lmdb/segment_store.h"
@@ -19,6 +21,25 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
+
+// Gives records as TaskSteps where it can, as the blocks of an LmdbLog do.
+class LogWithTaskSteps : public MemoryLog {
+ public:
+  Result<std::size_t> scan(LogIndex from, ReadBounds bounds, const RecordVisit& visit) const override {
+    const auto records = read(from, bounds);
+    if (!records) return records.refusal();
+    TaskStepReader reader;
+    std::deque<std::string> canonical;
+    for (const RecordPtr& record : *records) {
+      append_canonical(*record, canonical.emplace_back());
+      if (reader.add(LogIndex{record->index()}, record->digest(), canonical.back())) continue;
+      visit.task_steps(reader.take());
+      visit.parsed(*record);
+    }
+    visit.task_steps(reader.take());
+    return records->size();
+  }
+};
 
 class ParallelReplayTest : public testing::Test {
  protected:
@@ -66,7 +87,7 @@ class ParallelReplayTest : public testing::Test {
     return {{LogIndex{700}, LogIndex{2000}, LogIndex{3010}, LogIndex{kLength - 1}}, view_at, 3};
   }
 
-  MemoryLog log_;
+  LogWithTaskSteps log_;
   View view_;
   std::uint64_t events_ = 0;
 };
@@ -91,6 +112,22 @@ TEST_F(ParallelReplayTest, NamesTheFirstRecordedDigestThatDiffers) {
     if (record.index() > 3000 && record.index() % 1000 == kRecordedAfter) add_digest(record, "other");
   });
   EXPECT_THAT(replay_all(log_, log_.last(), {}, plan()).refusal().text, HasSubstr("state at index 3000 differs"));
+}
+
+TEST_F(ParallelReplayTest, ComparesDigestsOfStatesBetweenStepsOfTasks) {
+  std::string recorded;
+  for (std::uint64_t index = 1; index <= 2100; ++index) {
+    Record record;
+    record.set_index(index);
+    record.set_term(1);
+    Event& event = *record.add_events();
+    event.set_id("task");
+    index == 1 ? (void)event.mutable_task_created() : (void)event.mutable_task_observed();
+    if (index == 1000 + kRecordedAfter || index == 2000 + kRecordedAfter) add_digest(record, recorded);
+    append(std::move(record));
+    if (index == 1000) recorded = view_.state_digest();
+  }
+  EXPECT_THAT(replay_all(log_, log_.last()).refusal().text, HasSubstr("state at index 2000 differs"));
 }
 
 TEST_F(ParallelReplayTest, DoesNotTrustAStoredState) {
@@ -133,6 +170,23 @@ TEST(ReplayCutsTest, EachThreadGetsTheSameNumberOfEqualRanges) {
 TEST(ReplayCutsTest, ALargeStateIsLoadedOnceForEachThread) {
   EXPECT_THAT(segments_at_cuts(0, 2000, 100'000, 2), ElementsAre(1000));
   EXPECT_THAT(segments_at_cuts(0, 100, 100'000, 4), ElementsAre(25, 50, 75));
+}
+
+TEST(ReplayCutsTest, RangesAreLongerIfFewRecordsAreCommands) {
+  const auto ranges_with_a_command_in = [](std::uint64_t records) {
+    View present;
+    Record record;
+    for (std::uint64_t index = 1; index <= 1200; ++index) {
+      record.set_index(index);
+      record.mutable_origin()->set_command_id((index - 1) % records == 0 ? std::to_string(index) : "");
+      present.advance(record);
+    }
+    ReplayWork work = replay_work(present, LogIndex{});
+    work.last = LogIndex{1024 * kSegmentRecords};
+    return choose_replay_cuts(work, 2, {}).size() + 1;
+  };
+  EXPECT_EQ(ranges_with_a_command_in(1), 32U);
+  EXPECT_EQ(ranges_with_a_command_in(100), 4U);
 }
 
 TEST(ReplayCutsTest, NoRangeBeginsWithoutAStoredState) {

@@ -4,7 +4,6 @@
 #include "events/store/journal_codec.h"
 #include "events/store/lmdb/lmdb_codec.h"
 #include "events/store/position_file.h"
-#include "events/store/record_parser.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace skein {
@@ -38,21 +37,6 @@ std::string stored_record() {
   return out;
 }
 
-std::string steps_of_a_task() {
-  Record record = first_record();
-  record.clear_digest();
-  record.mutable_origin()->set_principal("skein");
-  record.mutable_origin()->set_cause_index(300);
-  record.add_events()->mutable_task_created()->set_service_id("service");
-  record.add_events()->mutable_task_assigned()->set_node_id("node");
-  TaskStatus& status = *record.add_events()->mutable_task_observed()->mutable_status();
-  status.set_state(TASK_RUNNING);
-  status.set_message("started");
-  status.set_has_container(true);
-  for (Event& event : *record.mutable_events()) event.set_id("task");
-  return record.SerializeAsString();
-}
-
 // What is taken for a group follows the log without a gap.
 SKEIN_FUZZ(journal_entry, journal_entry(), fuzz::bytes("\0\0\0\0")) {
   const auto group = decode_group(log_start(), input);
@@ -68,18 +52,6 @@ SKEIN_FUZZ(stored_record, stored_record()) {
   (void)decode_head(LogIndex{1}, input);
   const RecordPtr record = decode_record(LogIndex{1}, chain_start(), input);
   CHECK(record == nullptr || record->index() == 1);
-}
-
-// The result is libprotobuf's, whatever was parsed before.
-SKEIN_FUZZ(record_parser, steps_of_a_task()) {
-  static const std::string other = steps_of_a_task();
-  RecordParser parser;
-  for (const std::string& bytes : {other, std::string{input}, other}) {
-    Record expected;
-    const Record* const parsed = parser.parse(bytes);
-    CHECK((parsed != nullptr) == expected.ParseFromString(bytes));
-    CHECK(parsed == nullptr || parsed->SerializeAsString() == expected.SerializeAsString());
-  }
 }
 
 SKEIN_FUZZ(hard_state, encode_hard_state({Term{3}, "node", LogIndex{7}, "members"})) {

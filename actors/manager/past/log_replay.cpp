@@ -18,6 +18,8 @@ namespace {
 constexpr std::uint64_t kRecordsPerPart = 32 * kSegmentRecords;
 // Each range loads a stored state first. Loading a task costs about as much as folding a record.
 constexpr std::uint64_t kRangeRecordsPerTask = 32;
+// A range that fills the buffer of commands has to wait, so only a log with few commands has ranges of several parts.
+constexpr std::uint64_t kPartsPerRangeMax = 8;
 // Each thread builds its own View. These limit the memory of all Views, and the time spent on building them.
 constexpr std::size_t kReplayThreadsMax = 8;
 constexpr std::size_t kTasksInAllViews = 400'000;
@@ -67,8 +69,10 @@ class Replay {
     for (const ErasedEarly& spec : part.first_state().erased_early())
       if (auto named = cover.check_spec(view.index(), spec.service_id, spec.version, LogIndex{spec.by}); !named)
         return named.refusal();
+    const auto fold = [&](const auto& record) { part.fold(view, record); };
+    const EventLog::RecordVisit visit{fold, fold};
     while (view.index() < end) {
-      const auto count = scan_next_records(log_, view.index(), end, [&](const Record& each) { part.fold(view, each); });
+      const auto count = scan_next_records(log_, view.index(), end, visit);
       if (!count) return count.refusal();
       if (!meter_.add(*count)) return Refusal{Errc::unavailable, "reading the log was stopped"};
       if (part.steps() >= plan_.buffered_steps_max) break;
@@ -90,10 +94,18 @@ class Replay {
 
 }  // namespace
 
+ReplayWork replay_work(const View& present, LogIndex after) {
+  const std::vector<RememberedCommand> commands = present.remembered_commands();
+  const std::uint64_t records = present.index().value() - (commands.empty() ? 0 : commands.front().index());
+  return {after, present.index(), present.task_count(), records / std::max<std::size_t>(commands.size(), 1)};
+}
+
 std::vector<LogIndex> choose_replay_cuts(const ReplayWork& work, std::size_t threads,
                                          const std::vector<LogIndex>& unstored) {
   const std::uint64_t records = std::max(work.last, work.after).value() - work.after.value();
-  const std::uint64_t range_records_min = std::max<std::uint64_t>(kRecordsPerPart, kRangeRecordsPerTask * work.tasks);
+  const std::uint64_t parts = std::clamp<std::uint64_t>(work.records_per_command, 1, kPartsPerRangeMax);
+  const std::uint64_t range_records_min =
+      std::max<std::uint64_t>(parts * kRecordsPerPart, kRangeRecordsPerTask * work.tasks);
   const std::uint64_t ranges_per_thread = std::max<std::uint64_t>(1, records / (threads * range_records_min));
   const std::uint64_t ranges = std::min(threads * ranges_per_thread, records / kRecordsPerPart + 1);
   std::vector<LogIndex> cuts;

@@ -27,9 +27,11 @@ struct ReplayPlan {
 };
 
 struct ReplayWork {
-  LogIndex after, last;   // the records after `after`, up to and including `last`
-  std::size_t tasks = 0;  // in the present state
+  LogIndex after, last;                   // the records after `after`, up to and including `last`
+  std::size_t tasks = 0;                  // in the present state
+  std::uint64_t records_per_command = 1;  // on average, since the oldest command that the present state remembers
 };
+ReplayWork replay_work(const View& present, LogIndex after);
 
 // Divides the records into ranges of about equal length, and returns the cuts between them. Each thread gets the same
 // number of ranges, unless the log is short. A cut is the end of a segment that is not in `unstored` (sorted). Pure.

@@ -8,8 +8,11 @@
 
 namespace skein {
 
-inline ReadBounds bounds_between(LogIndex folded, LogIndex last) {
-  return {std::min<std::size_t>(ReadBounds{}.records_max, last.value() - folded.value())};
+// A scan keeps no records, so it takes more at once than a read.
+inline constexpr std::size_t kScannedRecordsMax = 4096;
+
+inline ReadBounds bounds_between(LogIndex folded, LogIndex last, std::size_t records_max = ReadBounds{}.records_max) {
+  return {std::min<std::size_t>(records_max, last.value() - folded.value())};
 }
 
 inline Refusal log_ends_before(LogIndex last) {
@@ -26,7 +29,7 @@ inline Result<std::vector<RecordPtr>> next_records(const EventLog& log, LogIndex
 // The same by EventLog::scan.
 inline Result<std::size_t> scan_next_records(const EventLog& log, LogIndex folded, LogIndex last,
                                              const EventLog::RecordVisit& visit) {
-  Result<std::size_t> count = log.scan(next(folded), bounds_between(folded, last), visit);
+  Result<std::size_t> count = log.scan(next(folded), bounds_between(folded, last, kScannedRecordsMax), visit);
   if (!count || *count > 0) return count;
   return log_ends_before(last);
 }

@@ -37,11 +37,12 @@ Record without_tasks(Record record) {
 }
 
 Result<void> fold_up_to(const EventLog& log, LogIndex index, View& view, PastTasks tasks) {
-  const auto fold = [&](const Record& record) {
-    tasks == PastTasks::included ? view.advance(record) : view.advance(without_tasks(record));
-  };
+  const auto fold = [&](const auto& records) { view.advance(records); };
+  const auto fold_without_tasks = [&](const Record& record) { view.advance(without_tasks(record)); };
+  const auto visit =
+      tasks == PastTasks::included ? EventLog::RecordVisit{fold, fold} : EventLog::RecordVisit{fold_without_tasks};
   while (view.index() < index)
-    if (const auto count = scan_next_records(log, view.index(), index, fold); !count) return count.refusal();
+    if (const auto count = scan_next_records(log, view.index(), index, visit); !count) return count.refusal();
   return {};
 }
 

@@ -2,7 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <span>
 #include <utility>
+
+#include "events/domain/task_steps.h"
 
 namespace skein {
 
@@ -12,7 +16,23 @@ void ReplayedPart::fold(View& view, const Record& record) {
   if (auto command = CommandMemory::command_of(record)) steps_.emplace_back(*std::move(command));
   for (const Event& event : record.events())
     if (event.has_state_digest_recorded()) steps_.emplace_back(event.state_digest_recorded());
-  if (record.index() % kDigestEvery == 0 && !view.lacks_values()) steps_.emplace_back(digest_of(view));
+  note_digest_if_due(view);
+}
+
+void ReplayedPart::fold(View& view, const TaskSteps& records) {
+  events_ += records.steps.size();
+  for (std::span<const TaskStep> rest = records.steps; !rest.empty();) {
+    const std::uint64_t digest_index = (view.index().value() / kDigestEvery + 1) * kDigestEvery;
+    const auto end =
+        std::ranges::partition_point(rest, [&](const TaskStep& step) { return step.head.index <= digest_index; });
+    view.advance(TaskSteps{{rest.begin(), end}});
+    note_digest_if_due(view);
+    rest = {end, rest.end()};
+  }
+}
+
+void ReplayedPart::note_digest_if_due(const View& view) {
+  if (view.index().value() % kDigestEvery == 0 && !view.lacks_values()) steps_.emplace_back(digest_of(view));
 }
 
 void ReplayedPart::end(const View& view) {

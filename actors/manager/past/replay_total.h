@@ -24,6 +24,7 @@ class ReplayedPart {
  public:
   explicit ReplayedPart(const View& before) : first_state_{StateSummary::of(before)} {}
   void fold(View& view, const Record& record);
+  void fold(View& view, const TaskSteps& records);
   void end(const View& view);
   const StateSummary& first_state() const { return first_state_; }
   std::size_t steps() const { return steps_.size(); }  // the commands and digests that it holds
@@ -36,6 +37,7 @@ class ReplayedPart {
   };
   using Step = std::variant<RememberedCommand, StateDigestRecorded, OwnDigest>;
   static OwnDigest digest_of(const View& view) { return {view.index(), view.digest_without_commands()}; }
+  void note_digest_if_due(const View& view);
 
   OwnDigest after_;
   StateSummary first_state_, last_state_;

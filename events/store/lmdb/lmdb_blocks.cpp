@@ -84,7 +84,7 @@ Result<std::string> LmdbBlocks::unsealed(const Stored& stored, LogIndex wanted) 
                         fmt::format("its block, which ends with record {}, cannot be decrypted", stored.last.value()));
 }
 
-std::shared_ptr<const RecordBlock> LmdbBlocks::unpacked(std::string_view packed) const {
+std::shared_ptr<const RecordBlock> LmdbBlocks::unpacked(std::string_view packed, Reads reads) const {
   std::unique_lock lock{mutex_};
   for (const auto& block : cache_)
     if (block && block->is_unpacked_from(packed)) return block;
@@ -92,8 +92,9 @@ std::shared_ptr<const RecordBlock> LmdbBlocks::unpacked(std::string_view packed)
   std::optional<RecordBlock> found = RecordBlock::unpack(packed);
   if (!found) return nullptr;
   auto block = std::make_shared<const RecordBlock>(std::move(*found));
+  if (reads == Reads::once || block->bytes() > kCachedBytesMax) return block;
   lock.lock();
-  if (block->bytes() <= kCachedBytesMax) cache_.at(next_slot_++ % kCachedBlocks) = block;
+  cache_.at(next_slot_++ % kCachedBlocks) = block;
   return block;
 }
 
@@ -102,12 +103,13 @@ void LmdbBlocks::forget() const {
   cache_ = {};
 }
 
-Result<std::shared_ptr<const RecordBlock>> LmdbBlocks::containing(const LmdbTxn& txn, LogIndex index) const {
+Result<std::shared_ptr<const RecordBlock>> LmdbBlocks::containing(const LmdbTxn& txn, LogIndex index,
+                                                                  Reads reads) const {
   const Result<Stored> stored = find(txn, index);
   if (!stored) return stored.refusal();
   const Result<std::string> packed = unsealed(*stored, index);
   if (!packed) return packed.refusal();
-  auto block = unpacked(*packed);
+  auto block = unpacked(*packed, reads);
   if (!block || block->last() != stored->last)
     return damaged_record(env_, index,
                           fmt::format("the hash chain is broken before record {}", stored->last.value() + 1));

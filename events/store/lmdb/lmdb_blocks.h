@@ -37,8 +37,10 @@ class LmdbBlocks {
   // Call it last in a transaction that has changed blocks. `last`: as in Extent.
   Result<void> note_extent(LmdbTxn& txn, LogIndex last);
 
+  enum class Reads { again, once };  // a block that is read once is not cached
   // REQUIRES for both: `index` is after the log's base, and within the extent.
-  Result<std::shared_ptr<const RecordBlock>> containing(const LmdbTxn& txn, LogIndex index) const;
+  Result<std::shared_ptr<const RecordBlock>> containing(const LmdbTxn& txn, LogIndex index,
+                                                        Reads reads = Reads::again) const;
   Result<LogPosition> position(const LmdbTxn& txn, LogIndex index) const;
 
   Result<void> put(LmdbTxn& txn, std::span<const PackedBlock> blocks);
@@ -58,7 +60,7 @@ class LmdbBlocks {
 
   Result<Stored> find(const LmdbTxn& txn, LogIndex index) const;
   Result<std::string> unsealed(const Stored& stored, LogIndex wanted) const;
-  std::shared_ptr<const RecordBlock> unpacked(std::string_view packed) const;
+  std::shared_ptr<const RecordBlock> unpacked(std::string_view packed, Reads reads) const;
   Result<void> put_part(LmdbTxn& txn, const RecordBlock& block, LogIndex first, LogIndex last);
 
   const LmdbEnv& env_;

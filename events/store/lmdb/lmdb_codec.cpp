@@ -87,14 +87,10 @@ bool is_chained_to(std::string_view previous, std::string_view plain) {
   return view(record_digest(previous, plain.substr(kRecordHeadBytes))) == plain.substr(0, kDigestBytes);
 }
 
-bool complete_record(LogIndex index, std::string_view digest, Record& record) {
+bool parse_record(LogIndex index, std::string_view digest, std::string_view canonical, Record& record) {
+  if (!record.ParseFromArray(canonical.data(), static_cast<int>(canonical.size()))) return false;
   record.mutable_digest()->assign(digest);  // set_digest() would make a temporary string
   return record.index() == index.value();
-}
-
-bool parse_record(LogIndex index, std::string_view digest, std::string_view canonical, Record& record) {
-  return record.ParseFromArray(canonical.data(), static_cast<int>(canonical.size())) &&
-         complete_record(index, digest, record);
 }
 
 RecordPtr decode_record(LogIndex index, std::string_view previous, std::string_view plain) {

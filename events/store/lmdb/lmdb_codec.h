@@ -46,8 +46,6 @@ std::string_view encode_record(const Record& record, std::string& out);
 std::optional<LogPosition> decode_head(LogIndex index, std::string_view plain);
 // Whether the record's bytes are what its digest says after the digest `previous`.
 bool is_chained_to(std::string_view previous, std::string_view plain);
-// Sets the digest of a parsed record. False: its index is not `index`. REQUIRES: `digest` was verified.
-bool complete_record(LogIndex index, std::string_view digest, Record& record);
 // False: it is no record, or has another index. REQUIRES: `digest` was verified.
 bool parse_record(LogIndex index, std::string_view digest, std::string_view canonical, Record& record);
 // Both of these; nullptr if one fails.

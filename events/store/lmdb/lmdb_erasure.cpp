@@ -78,7 +78,7 @@ Result<std::size_t> LmdbLog::verify_erased_too(LogIndex from, ReadBounds bounds,
     if (const LogIndex by = erased_by(canonical); by != LogIndex{}) erased.emplace_back(index, by);
     return {};
   };
-  Result<std::size_t> verified = records_->walk(txn, from, bounds, note);
+  Result<std::size_t> verified = records_->walk(txn, from, bounds, {note});
   ErasureCover cover{whole};
   for (const auto& [record, by] : erased)
     if (auto named = cover.check_record(record, by); !named) return named.refusal();

@@ -7,12 +7,12 @@
 
 #include "events/base/check.h"
 #include "events/domain/erased_values.h"
+#include "events/domain/task_steps.h"
 #include "events/store/append_rules.h"
 #include "events/store/chain.h"
 #include "events/store/event_kinds.h"
 #include "events/store/lmdb/leaf_check.h"
 #include "events/store/lmdb/lmdb_codec.h"
-#include "events/store/record_parser.h"
 
 namespace skein {
 namespace {
@@ -45,6 +45,7 @@ class LmdbRecords::Walk {
   LogIndex index() const { return index_; }
   const std::string& previous() const { return previous_; }
   std::size_t count() const { return count_; }
+  LmdbBlocks::Reads reads() const { return visit_.reads; }
   bool ended() const { return too_large_ || (count_ > 0 && count_ >= bounds_.records_max); }
 
   // `bytes`: the size of the next record if it is stored singly.
@@ -54,10 +55,14 @@ class LmdbRecords::Walk {
     return !ended();
   }
   Result<void> take(std::string_view digest, std::string_view canonical) {
-    previous_.assign(digest);
     ++count_;
     const LogIndex index = std::exchange(index_, next(index_));
-    return visit_ ? visit_(index, digest, canonical) : Result<void>{};
+    return visit_.record ? visit_.record(index, digest, canonical) : Result<void>{};
+  }
+  // After the records of a block, and after each single one. `digest`: of the last one that was taken.
+  void release(std::string_view digest) {
+    previous_.assign(digest);
+    if (visit_.release) visit_.release();
   }
 
  private:
@@ -154,21 +159,26 @@ Result<std::vector<RecordPtr>> LmdbRecords::read(const LmdbTxn& txn, LogIndex fr
     out.push_back(record);
     return check_kinds(*record);
   };
-  if (const auto walked = walk(txn, from, bounds, parse); !walked) return walked.refusal();
+  if (const auto walked = walk(txn, from, bounds, {parse}); !walked) return walked.refusal();
   return out;
 }
 
 Result<std::size_t> LmdbRecords::scan(const LmdbTxn& txn, LogIndex from, ReadBounds bounds,
                                       const EventLog::RecordVisit& visit) const {
-  RecordParser parser;
+  TaskStepReader reader;
+  const auto pass_steps_on = [&] {
+    if (const TaskSteps records = reader.take(); !records.steps.empty()) visit.task_steps(records);
+  };
+  Record record;
   const auto parse = [&](LogIndex index, std::string_view digest, std::string_view canonical) -> Result<void> {
-    Record* const record = parser.parse(canonical);
-    if (!record || !complete_record(index, digest, *record)) return damaged(index, "the hash chain is broken");
-    Result<void> known = check_kinds(*record);
-    if (known) visit(*record);
+    if (visit.task_steps && reader.add(index, digest, canonical)) return {};
+    pass_steps_on();
+    if (!parse_record(index, digest, canonical, record)) return damaged(index, "the hash chain is broken");
+    Result<void> known = check_kinds(record);
+    if (known) visit.parsed(record);
     return known;
   };
-  return walk(txn, from, bounds, parse);
+  return walk(txn, from, bounds, {parse, pass_steps_on, LmdbBlocks::Reads::once});
 }
 
 Result<std::size_t> LmdbRecords::verify(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const {
@@ -204,15 +214,16 @@ Result<std::size_t> LmdbRecords::walk_after(const LmdbTxn& txn, const LogPositio
 
 Result<void> LmdbRecords::walk_blocks(const LmdbTxn& txn, LogIndex last, Walk& walk) const {
   while (walk.index() <= last && !walk.ended()) {
-    const auto found = blocks_.containing(txn, walk.index());
+    const auto found = blocks_.containing(txn, walk.index(), walk.reads());
     if (!found) return found.refusal();
     const RecordBlock& block = **found;
     if (block.digest(prev(walk.index())) != walk.previous()) return damaged(walk.index(), "the hash chain is broken");
     while (walk.index() <= block.last()) {
       const std::string_view canonical = block.canonical(walk.index());
-      if (!walk.has_room_for(canonical.size() + kRecordHeadBytes + kSealBytes)) return {};
+      if (!walk.has_room_for(canonical.size() + kRecordHeadBytes + kSealBytes)) break;
       if (auto taken = walk.take(block.digest(walk.index()), canonical); !taken) return taken;
     }
+    walk.release(block.digest(prev(walk.index())));
   }
   return {};
 }
@@ -232,6 +243,7 @@ Result<void> LmdbRecords::walk_singles(const LmdbTxn& txn, Walk& walk) const {
     if (!is_chained_to(walk.previous(), plain)) return damaged(index, "the hash chain is broken");
     const std::string_view whole = plain;
     if (auto taken = walk.take(whole.substr(0, kDigestBytes), whole.substr(kRecordHeadBytes)); !taken) return taken;
+    walk.release(whole.substr(0, kDigestBytes));
   }
   return code == 0 || code == MDB_NOTFOUND ? Result<void>{} : env_.refusal(code);
 }
@@ -308,7 +320,7 @@ Result<std::vector<PackedBlock>> LmdbRecords::make_blocks(const LmdbTxn& txn, Lo
     packer.add(index, digest, canonical);
     return {};
   };
-  const auto walked = walk_after(txn, *before, {end - before->index.value(), kPackedBytesAtOnce}, add);
+  const auto walked = walk_after(txn, *before, {end - before->index.value(), kPackedBytesAtOnce}, {add});
   if (!walked) return walked.refusal();
   auto blocks = std::move(packer).finish();
   if (!blocks) return damaged(*first, "it or a record after it cannot be packed");

@@ -39,8 +39,12 @@ class LmdbRecords {
   Result<std::size_t> verify(const LmdbTxn& txn, LogIndex from, ReadBounds bounds) const;  // without parsing them
   Result<void> verify_pages(const LmdbTxn& txn) const;                                     // see leaf_check.h
   Result<LogIndex> index_at(const LmdbTxn& txn, std::int64_t at_ns) const;
-  // Unseals records, verifies their chain and returns their number. `visit` gets each, unless it is empty.
-  using Visit = std::function<Result<void>(LogIndex, std::string_view digest, std::string_view canonical)>;
+  struct Visit {  // the functions may be empty
+    std::function<Result<void>(LogIndex, std::string_view digest, std::string_view canonical)> record = {};
+    std::function<void()> release = {};  // the bytes that `record` has got are valid until this returns
+    LmdbBlocks::Reads reads = LmdbBlocks::Reads::again;
+  };
+  // Unseals records, verifies their chain and returns their number.
   Result<std::size_t> walk(const LmdbTxn& txn, LogIndex from, ReadBounds bounds, const Visit& visit) const;
 
   // CHECKs that it follows `last`. `scratch` is reused between calls.

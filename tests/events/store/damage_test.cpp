@@ -129,7 +129,7 @@ TEST_F(DamageTest, AChangedRecordIsNamedWhenItIsRead) {
       EXPECT_NE(read.refusal().text.find("record " + std::to_string(index) + ":"), std::string::npos);
       EXPECT_EQ((*log)->verify(LogIndex{1}, {}).refusal().text, read.refusal().text);
       const auto is_before = [&](const Record& record) { EXPECT_LT(record.index(), index); };
-      EXPECT_EQ((*log)->scan(LogIndex{1}, {}, is_before).refusal().text, read.refusal().text);
+      EXPECT_EQ((*log)->scan(LogIndex{1}, {}, {is_before}).refusal().text, read.refusal().text);
     }
     write_data(whole);
   }

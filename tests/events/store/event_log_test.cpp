@@ -85,7 +85,7 @@ TEST_P(EventLogTest, ScanningGivesEachRecordWithoutPartsOfTheOneBefore) {
     append({record});
     written.push_back(record->SerializeAsString());
   }
-  const auto keep = [&](const Record& record) { scanned.push_back(record.SerializeAsString()); };
+  const EventLog::RecordVisit keep{[&](const Record& record) { scanned.push_back(record.SerializeAsString()); }};
   EXPECT_EQ(*log->scan(LogIndex{1}, {.records_max = 2}, keep), 2U);
   EXPECT_EQ(*log->scan(LogIndex{3}, {.records_max = 3}, keep), 3U);
   EXPECT_EQ(*log->scan(LogIndex{6}, {}, keep), 2U);

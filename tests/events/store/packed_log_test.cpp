@@ -8,6 +8,7 @@
 #include <thread>
 
 #include "events/base/rng.h"
+#include "events/domain/task_steps.h"
 #include "events/store/chain.h"
 #include "events/store/lmdb/lmdb_codec.h"
 #include "events/store/memory_log.h"
@@ -180,6 +181,43 @@ TEST_P(PackedLogModelTest, EveryResultIsThatOfALogInMemory) {
   }
 }
 INSTANTIATE_TEST_SUITE_P(Seeds, PackedLogModelTest, testing::Range(1, 7));
+
+TEST_F(PackedLogTest, AScanGivesStepsOfTasksAndOtherRecordsInTheirOrder) {
+  const auto line = [](std::uint64_t index, std::string_view id, std::string_view digest, bool is_step) {
+    return std::to_string(index).append(id).append(digest).append(is_step ? "step" : "parsed");
+  };
+  std::vector<RecordPtr> records;
+  std::vector<std::string> expected, scanned;
+  for (int i = 0; i < 700; ++i) {
+    auto record = std::make_shared<Record>(*maker_.make(2));
+    const bool is_step = i % 100 != 50;
+    if (is_step)
+      for (Event& event : *record->mutable_events()) event.mutable_task_reaped();
+    record->set_digest(chain_digest(i == 0 ? chain_start() : records.back()->digest(), *record));
+    for (const Event& event : record->events())
+      expected.push_back(line(record->index(), event.id(), record->digest(), is_step));
+    records.push_back(std::move(record));
+  }
+  append(records);
+  ASSERT_TRUE(log_->pack(LogIndex{2 * kBlockRecords}));
+  const auto parsed = [&](const Record& record) {
+    for (const Event& event : record.events())
+      scanned.push_back(line(record.index(), event.id(), record.digest(), false));
+  };
+  const auto task_steps = [&](const TaskSteps& some) {
+    for (const TaskStep& step : some.steps) scanned.push_back(line(step.head.index, step.id, step.digest, true));
+  };
+  for (const ReadBounds bounds : {ReadBounds{}, ReadBounds{.records_max = 90}, ReadBounds{.bytes_max = 5000}}) {
+    scanned.clear();
+    for (std::uint64_t from = 1; from <= records.size();) {
+      const Result<std::size_t> count = log_->scan(LogIndex{from}, bounds, {parsed, task_steps});
+      ASSERT_TRUE(count && *count > 0);
+      from += *count;
+      ASSERT_EQ(scanned.size(), 2 * (from - 1));
+    }
+    EXPECT_EQ(scanned, expected);
+  }
+}
 
 TEST_F(PackedLogTest, OneCallPacksWholeBlocksAndABoundedNumberOfRecords) {
   append_and_pack(kPackedAtOnce + 1000, kPackedAtOnce + 1000);

@@ -5,7 +5,6 @@
 #include <map>
 #include <utility>
 
-#include "events/views/digest_sum.h"
 #include "events/views/view.h"
 #include "tests/support/history.h"
 
@@ -116,8 +115,7 @@ TEST_P(RandomHistory, AdvancingGivesTheStateOfApplying) {
   for (const Record& record : records(250, 20)) {
     applied.apply(record);
     advanced.advance(record);
-    if (record.index() % 3 == 0) (void)advanced.digest_without_commands();  // counts tasks, and leaves them live
-    if (record.index() % 7 != 0) continue;                                  // so tasks are removed both packed and live
+    if (record.index() % 7 != 0) continue;  // so tasks are removed both packed and live
     const Snapshot expected = applied.to_snapshot();
     ASSERT_EQ(advanced.to_snapshot().SerializeAsString(), expected.SerializeAsString()) << "at " << record.index();
     ASSERT_EQ(advanced.state_digest(), View::from_snapshot(expected).state_digest()) << "at " << record.index();
