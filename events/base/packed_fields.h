@@ -30,11 +30,17 @@ class PackedFields {
       case kNumberWireType:
         field.value = varint<kVarint64BytesMax>();
         break;
+      case 1:
+        take(sizeof(std::uint64_t));
+        break;
       case kBytesWireType:
         field.text = take(varint<kVarint32BytesMax>());
         break;
-        [[unlikely]] default : damaged_ |= (tag & 3) != 1;  // types 1 and 5 have a fixed size
-        take((tag & 4) == 0 ? sizeof(std::uint64_t) : sizeof(std::uint32_t));
+      case 5:
+        take(sizeof(std::uint32_t));
+        break;
+      default:
+        damaged_ = true;
     }
     return !damaged_;
   }

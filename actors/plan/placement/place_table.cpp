@@ -29,8 +29,9 @@ void NodeCounts::add(Node node) {
     ++array_[node];
     return;
   }
-  const auto at = std::ranges::lower_bound(list_, node, {}, &Entry::node);
-  ++(at != list_.end() && at->node == node ? at : list_.insert(at, {node, 0}))->count;
+  auto at = std::ranges::lower_bound(list_, node, {}, &Entry::node);
+  if (at == list_.end() || at->node != node) at = list_.insert(at, {node, 0});
+  ++at->count;
   if (list_.size() <= std::max(kShort, list_.back().node / kArraySlotsPerEntry)) return;
   array_.resize(list_.back().node + 1);
   for (const Entry& entry : std::exchange(list_, {})) array_[entry.node] = entry.count;
