@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <functional>
 
 #include "events/base/route_port.h"
@@ -43,6 +44,12 @@ Link inside_end(Ipv4 address, const Subnet& subnet, std::uint32_t mtu) {
   link.mtu = mtu;
   link.addresses = {subnet.with(address)};
   return link;
+}
+
+// Of two routes with one prefix, the kernel uses that of the link that was made first. An overlay with the subnet of
+// the egress bridge gets routes to both halves, because its link may be made later.
+std::array<Subnet, 2> halves_of(const Subnet& subnet) {
+  return {Subnet::around(subnet.base, subnet.prefix + 1), Subnet::around(subnet.broadcast(), subnet.prefix + 1)};
 }
 
 class LayingOut {
@@ -393,6 +400,8 @@ class LayingOut {
     Link& leg = layout_.spaces[name].links[inside] = inside_end(address, own.subnet, overlay.mtu);
     for (const OverlaySubnet& other : overlay.subnets) {
       if (other.subnet != own.subnet) layout_.spaces[name].routes.insert({other.subnet, {}, inside});
+      if (other.subnet == facts_.subnet && !overlay.network->spec().ingress())
+        for (const Subnet& half : halves_of(other.subnet)) layout_.spaces[name].routes.insert({half, {}, inside});
       if (!other.subnet.overlaps(facts_.subnet)) rules.overlay_sources[other.subnet] = address;
     }
     if (!six.empty() && overlay.mtu >= kLeastIpv6Mtu) leg.addresses.insert(six);

@@ -94,12 +94,20 @@ class NetworkConflictsTest(unittest.TestCase):
                            host_name_of(tasks[other]), name + " answers")
             wait_until(lambda: self.reach.host_name(netns, other.address, port) == host_name_of(tasks[other]),
                        "the task reaches another machine")
+        return tasks
 
     def test_an_overlay_inside_the_subnet_of_the_egress_bridge_works(self):
         self.check_overlay_works("172.18.0.0/24")
 
     def test_an_overlay_with_the_subnet_of_the_egress_bridge_works(self):
-        self.check_overlay_works("172.18.0.0/16")
+        tasks = self.check_overlay_works("172.18.0.0/16")
+        # The order of routes that a task has if its node learns of the overlay after it has made the other links.
+        netns = "%s/netns/%s" % (self.worker.exec_root, tasks[self.worker]["ID"])
+        for verb in ("del", "append"):
+            subprocess.run(["nsenter", "--net=" + netns, "ip", "route", verb, "172.18.0.0/16", "dev", "eth1",
+                            "proto", "kernel"], check=True)
+        address = self.reach.address(netns, "tasks." + self.manager.name)
+        self.assertEqual(self.reach.host_name(netns, address, 80), host_name_of(tasks[self.manager]))
 
     def test_a_wider_overlay_works_outside_the_subnet_of_the_egress_bridge(self):
         self.check_overlay_works("172.16.0.0/14")
