@@ -45,8 +45,6 @@ class PackedFields {
     return !damaged_;
   }
   bool damaged() const { return damaged_; }
-  // After the last field that next() gave.
-  [[gnu::always_inline]] std::string_view rest() const { return {at_, static_cast<std::size_t>(end_ - at_)}; }
 
  private:
   template <int BytesMax>
