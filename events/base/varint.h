@@ -1,5 +1,5 @@
 // Protobuf's variable-length numbers, for code that works on serialised messages. The loops are unrolled, because most
-// messages have several times of nine bytes. Pure; any thread.
+// messages have several nine-byte timestamps. Pure; any thread.
 #pragma once
 #include <cstdint>
 
