@@ -69,7 +69,7 @@ std::shared_ptr<const LeaderSeed> seed_of(ViewSelf self, Term term) {
   seed->networks = view.networks();
   for (const AggregateRow& row : aggregate_rows())
     if (row.generic) std::ranges::move(view.objects(row.kind), std::back_inserter(seed->objects));
-  seed->commands = view.remembered_commands();
+  seed->commands.assign(view.remembered_commands().begin(), view.remembered_commands().end());
   for (RememberedCommand& report : self->state.accesses.all()) seed->commands.push_back(std::move(report));
   seed->removed_nodes = view.removed_nodes();
   seed->access_tokens = view.access_tokens();

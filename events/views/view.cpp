@@ -180,9 +180,7 @@ const std::vector<AccessToken>& View::access_tokens() const { return state_->acc
 const std::vector<Problem>& View::problems() const { return state_->problems; }
 const ServiceImages* View::images_of(std::string_view service_id) const { return state_->images.find(service_id); }
 
-std::vector<RememberedCommand> View::remembered_commands() const {
-  return {state_->commands.all().begin(), state_->commands.all().end()};
-}
+const std::deque<RememberedCommand>& View::remembered_commands() const { return state_->commands.all(); }
 
 const RememberedCommand* View::remembered(std::string_view command_id) const {
   return state_->commands.find(command_id);

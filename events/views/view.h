@@ -16,6 +16,7 @@
 #pragma once
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <span>
 #include <string>
@@ -81,7 +82,7 @@ class View {
   std::vector<Change> apply(const Record& record);
   // The same, for a caller that needs no changes.
   void advance(const Record& record);
-  void advance(const TaskSteps& record);
+  void advance(const TaskSteps& records);
 
   LogIndex index() const;
   Term term() const;
@@ -168,7 +169,7 @@ class View {
 
   // The first outcome of a command seen lately (the last 65,536 commands); nullptr if it is new.
   const RememberedCommand* remembered(std::string_view command_id) const;
-  std::vector<RememberedCommand> remembered_commands() const;  // by index
+  const std::deque<RememberedCommand>& remembered_commands() const;  // by index
 
  private:
   struct State;

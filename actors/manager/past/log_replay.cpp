@@ -95,7 +95,7 @@ class Replay {
 }  // namespace
 
 ReplayWork replay_work(const View& present, LogIndex after) {
-  const std::vector<RememberedCommand> commands = present.remembered_commands();
+  const auto& commands = present.remembered_commands();
   const std::uint64_t records = present.index().value() - (commands.empty() ? 0 : commands.front().index());
   return {after, present.index(), present.task_count(), records / std::max<std::size_t>(commands.size(), 1)};
 }
