@@ -62,7 +62,9 @@ class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::
   }
 
  private:
-  void write(const wire::FromAgent& message, grpc::WriteOptions options) override { StartWrite(&message, options); }
+  void write(const std::shared_ptr<const wire::FromAgent>& message, grpc::WriteOptions options) override {
+    StartWrite(message.get(), options);
+  }
   void finish(const Refusal&) override {
     StartWritesDone();
     RemoveHold();

@@ -29,9 +29,10 @@ class SendLine final : public Sink<Message> {
   class Stream {
    public:
     virtual ~Stream() = default;
-    virtual void write(const Message& message, grpc::WriteOptions options) = 0;  // answered by written()
-    virtual void finish(const Refusal& why) = 0;                                 // nothing is under way
-    virtual void abort() = 0;                                                    // the write under way is to fail
+    // Answered by written().
+    virtual void write(const std::shared_ptr<const Message>& message, grpc::WriteOptions options) = 0;
+    virtual void finish(const Refusal& why) = 0;  // nothing is under way
+    virtual void abort() = 0;                     // the write under way is to fail
   };
   explicit SendLine(Stream& stream) : stream_{&stream} {}
 
@@ -99,7 +100,7 @@ class SendLine final : public Sink<Message> {
       options.set_buffer_hint();
     else
       buffered_bytes_ = 0;
-    stream_->write(*waiting_.front().message, options);
+    stream_->write(waiting_.front().message, options);
   }
   void settle() REQUIRES(mutex_) {
     if (why_ && waiting_.empty() && stream_ != nullptr) std::exchange(stream_, nullptr)->finish(*why_);

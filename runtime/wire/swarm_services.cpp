@@ -7,6 +7,7 @@
 #include "events/base/epoch.h"
 #include "runtime/grpc/status.h"
 #include "runtime/grpc/unary_call.h"
+#include "runtime/wire/agent_buffer.h"
 #include "runtime/wire/send_line.h"
 #include "runtime/wire/session_credit.h"
 
@@ -117,8 +118,7 @@ class RaftStream final : public grpc::ServerBidiReactor<wire::RaftBatch, wire::D
   wire::RaftBatch batch_;
 };
 
-class SessionStream final : public grpc::ServerBidiReactor<wire::FromAgent, wire::ToAgent>,
-                            public SendLine<wire::ToAgent>::Stream {
+class SessionStream final : public SessionService::Reactor, public SendLine<wire::ToAgent>::Stream {
  public:
   // `call`: attend if the caller is the agent; submit if it is a manager, which checks the agent's certificate itself.
   SessionStream(const CallAuthorizer& authorizer, grpc::CallbackServerContext& context, PeerIdentity caller,
@@ -130,18 +130,23 @@ class SessionStream final : public grpc::ServerBidiReactor<wire::FromAgent, wire
   }
   void OnReadDone(bool ok) override {
     if (!ok) return close({Errc::unavailable, "the connection to node " + caller_.node_id + " was lost"});
-    if (Result<void> good = may_say(message_); !good)
-      return close({call_ == WireCall::attend ? good.refusal().code : Errc::unavailable, good.refusal().text});
-    if (message_.ByteSizeLong() > SessionCredit::kMessageBytesMax)
+    if (received_.Length() > SessionCredit::kMessageBytesMax)
       return close({Errc::exhausted, "a message of node " + caller_.node_id + " is too long"});
-    told_->put(credit_->take(std::move(message_)));
-    message_.Clear();
+    wire::FromAgent message;
+    if (!grpc::SerializationTraits<wire::FromAgent>::Deserialize(&received_, &message).ok())
+      return close({Errc::unavailable, "a message of node " + caller_.node_id + " is damaged"});
+    if (Result<void> good = may_say(message); !good)
+      return close({call_ == WireCall::attend ? good.refusal().code : Errc::unavailable, good.refusal().text});
+    told_->put(credit_->take(std::move(message)));
     credit_->read();
   }
   void OnCancel() override {
     if (credit_->gone()) close({Errc::unavailable, "the connection to node " + caller_.node_id + " was lost"});
   }
-  void OnWriteDone(bool) override { answers_->written(); }
+  void OnWriteDone(bool) override {
+    sending_.Clear();
+    answers_->written();
+  }
   void OnDone() override { delete this; }
 
  private:
@@ -153,9 +158,10 @@ class SessionStream final : public grpc::ServerBidiReactor<wire::FromAgent, wire
       return may_call(WireCall::attend, CallerKind::superseded);
     return authorizer_.still_good(caller_, call_);
   }
-  void write(const wire::ToAgent& message, grpc::WriteOptions options) override {
+  void write(const std::shared_ptr<const wire::ToAgent>& message, grpc::WriteOptions options) override {
     has_answered_ = true;
-    StartWrite(&message, options);
+    sending_ = buffer_for_agent(message);
+    StartWrite(&sending_, options);
   }
   void finish(const Refusal& why) override {
     credit_->stop();
@@ -178,8 +184,8 @@ class SessionStream final : public grpc::ServerBidiReactor<wire::FromAgent, wire
   const std::shared_ptr<SendLine<wire::ToAgent>> answers_ = std::make_shared<SendLine<wire::ToAgent>>(*this);
   FromAgentSink told_;
   std::atomic<bool> has_answered_ = false;
-  wire::FromAgent message_;
-  const std::shared_ptr<SessionCredit> credit_ = std::make_shared<SessionCredit>([this] { StartRead(&message_); });
+  grpc::ByteBuffer received_, sending_;
+  const std::shared_ptr<SessionCredit> credit_ = std::make_shared<SessionCredit>([this] { StartRead(&received_); });
 };
 
 }  // namespace
@@ -217,7 +223,7 @@ grpc::ServerUnaryReactor* LeaderService::Submit(grpc::CallbackServerContext* con
 }
 
 SessionService::Reactor* SessionService::attend(grpc::CallbackServerContext& context, bool pass_on) {
-  using Refused = RefusedStream<wire::FromAgent, wire::ToAgent>;
+  using Refused = RefusedStream<grpc::ByteBuffer, grpc::ByteBuffer>;
   const std::shared_ptr<ManagerEndpoint> endpoint = endpoint_();
   if (!endpoint) return new Refused{kNoManager};
   const Result<PeerIdentity> caller = authorizer_.admit(context, WireCall::attend);
@@ -233,7 +239,7 @@ SessionService::Reactor* SessionService::attend(grpc::CallbackServerContext& con
 
 // A refusal of the calling manager is passed on as "unavailable": the agent must not take it for its own removal.
 SessionService::Reactor* SessionService::AttendFor(grpc::CallbackServerContext* context) {
-  using Refused = RefusedStream<wire::FromAgent, wire::ToAgent>;
+  using Refused = RefusedStream<grpc::ByteBuffer, grpc::ByteBuffer>;
   const std::shared_ptr<ManagerEndpoint> endpoint = endpoint_();
   if (!endpoint) return new Refused{kNoManager};
   const Result<PeerIdentity> caller = authorizer_.admit(*context, WireCall::submit);

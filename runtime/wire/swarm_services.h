@@ -45,9 +45,14 @@ class LeaderService final : public wire::Leader::CallbackService {
   const EndpointSource endpoint_;
 };
 
-class SessionService final : public wire::Session::CallbackService {
+// Its streams carry bytes, for buffer_for_agent().
+using RawSessionService =
+    wire::Session::WithRawCallbackMethod_Attend<wire::Session::WithRawCallbackMethod_AttendThrough<
+        wire::Session::WithRawCallbackMethod_AttendFor<wire::Session::Service>>>;
+
+class SessionService final : public RawSessionService {
  public:
-  using Reactor = grpc::ServerBidiReactor<wire::FromAgent, wire::ToAgent>;
+  using Reactor = grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>;
 
   SessionService(const CallAuthorizer& authorizer, EndpointSource endpoint, CredentialsSource credentials)
       : authorizer_{authorizer}, endpoint_{std::move(endpoint)}, to_leader_{std::move(credentials)} {}

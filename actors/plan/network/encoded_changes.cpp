@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "events/base/check.h"
+#include "events/views/unknown_field.h"
 
 namespace skein::plan {
 
@@ -26,13 +27,10 @@ std::vector<std::shared_ptr<const wire::ToAgent>> network_messages(std::vector<s
 }
 
 std::shared_ptr<const NetworkChanges> network_changes_in(const std::shared_ptr<const wire::ToAgent>& message) {
-  const google::protobuf::UnknownFieldSet& unknown = wire::ToAgent::GetReflection()->GetUnknownFields(*message);
-  const bool is_encoded = unknown.field_count() == 1 &&
-                          unknown.field(0).number() == wire::ToAgent::kNetworksFieldNumber &&
-                          unknown.field(0).type() == google::protobuf::UnknownField::TYPE_LENGTH_DELIMITED;
-  if (!is_encoded) return {message, &message->networks()};  // a parser never leaves such a field
+  const std::string* encoded = only_unknown_field(*message, wire::ToAgent::kNetworksFieldNumber);
+  if (encoded == nullptr) return {message, &message->networks()};  // a parser never leaves such a field
   auto changes = std::make_shared<NetworkChanges>(message->networks());
-  CHECK(changes->MergeFromString(unknown.field(0).length_delimited()), "cannot parse encoded network changes");
+  CHECK(changes->MergeFromString(*encoded), "cannot parse encoded network changes");
   return changes;
 }
 

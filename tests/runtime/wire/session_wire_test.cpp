@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <future>
 
+#include "actors/plan/network/encoded_changes.h"
 #include "events/base/rng.h"
 #include "events/base/unique_fd.h"
 #include "events/proto/wire.grpc.pb.h"
@@ -78,6 +79,35 @@ TEST_F(SessionWireTest, MessagesOfAnySizeThatArePutTogetherArriveWithoutALaterOn
       ASSERT_TRUE(got) << round;
       EXPECT_EQ((*got)->news().warning().size(), message->news().warning().size());
     }
+  }
+}
+
+TEST_F(SessionWireTest, EncodedChangesArriveAsLibprotobufWritesThemAndAreReleased) {
+  open();
+  SeededRng rng{6};
+  for (std::uint64_t round = 0; round < 40; ++round) {
+    std::vector<std::string> parts(1 + rng.below(3));
+    for (std::string& part : parts) {
+      NetworkChanges changes;
+      if (rng.below(5) != 0) changes.add_tasks()->set_name(std::string(rng.below(1U << rng.below(21)), 'n'));
+      part = changes.SerializeAsString();
+    }
+    auto messages = plan::network_messages(std::move(parts), round % 2 == 1, round);
+    std::vector<wire::ToAgent> expected;
+    for (const auto& message : messages)
+      ASSERT_TRUE(expected.emplace_back().ParseFromString(message->SerializeAsString()));
+    const std::weak_ptr<const wire::ToAgent> first = messages.front();
+    session.answers->put_all(std::move(messages));
+    for (const wire::ToAgent& each : expected) {
+      const auto got = told->messages.take();
+      ASSERT_TRUE(got) << round;
+      EXPECT_EQ((*got)->SerializeAsString(), each.SerializeAsString()) << round;
+    }
+    for (int later = 0; later < 2; ++later) {  // the second is written when the first has left gRPC
+      session.answers->put(welcome(round));
+      ASSERT_TRUE(told->messages.take());
+    }
+    EXPECT_TRUE(first.expired()) << round;
   }
 }
 
