@@ -1,5 +1,7 @@
 #include "events/views/task_groups.h"
 
+#include <algorithm>
+
 #include "events/base/check.h"
 #include "events/views/id_hash.h"
 
@@ -45,6 +47,14 @@ std::uint32_t TaskGroups::leave(Seat seat) {
     free_.push_back(seat.group);
   }
   return moved ? last : kNoTask;
+}
+
+std::vector<std::string_view> TaskGroups::ids() const {
+  std::vector<std::string_view> ids;
+  for (const Group& group : groups_)
+    if (!group.members.empty()) ids.emplace_back(group.id);
+  std::ranges::sort(ids);
+  return ids;
 }
 
 std::span<const std::uint32_t> TaskGroups::members(std::string_view id) const {

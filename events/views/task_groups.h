@@ -28,6 +28,7 @@ class TaskGroups {
   std::uint32_t leave(Seat seat);
 
   const std::string& id(std::uint32_t group) const { return groups_[group].id; }
+  std::vector<std::string_view> ids() const;  // of all groups, sorted
   std::span<const std::uint32_t> members(std::string_view id) const;
   bool contains(std::string_view id) const { return number(id) != kNoTask; }
   // The number of the group with this id, or kNoTask.

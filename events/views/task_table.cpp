@@ -189,6 +189,11 @@ void TaskTable::append_bytes(Number task, std::string& out) const {
   if (c.live) c.live->task.AppendToString(&out);
 }
 
+std::size_t TaskTable::size_of(Number task) const {
+  const Cell& c = cell(task);
+  return c.live ? c.live->task.ByteSizeLong() : c.packed_size;
+}
+
 std::vector<TaskBytes> TaskTable::bytes() const {
   std::vector<TaskBytes> out;
   out.reserve(chunks_.size());
@@ -252,6 +257,16 @@ std::vector<TaskTable::Number> TaskTable::all() const {
     if (cell(n).live || cell(n).packed) out.push_back(n);
   }
   return sorted(out);
+}
+
+std::vector<TaskTable::Number> TaskTable::all_by_service() const {
+  std::vector<Number> out;
+  out.reserve(size());
+  for (const std::string_view service_id : by_service_.ids()) {
+    const std::vector<Number> tasks = of_service(service_id);
+    out.insert(out.end(), tasks.begin(), tasks.end());
+  }
+  return out;
 }
 
 std::vector<TaskProgress> TaskTable::progress_in_service(std::string_view service_id) const {

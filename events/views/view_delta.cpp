@@ -48,6 +48,23 @@ void write_task(const TaskTable& tasks, TaskTable::Number task, StateDelta& out)
   out.add_task_sizes(static_cast<std::uint32_t>(out.tasks().size() - before));
 }
 
+// The tasks are most of a whole state, so they are copied once. Ordered by service, they compress better and faster.
+std::string with_all_tasks(StateDelta& head, std::string_view states, const TaskTable& table) {
+  const std::vector<TaskTable::Number> tasks = table.all_by_service();
+  std::size_t task_bytes = 0;
+  for (const TaskTable::Number task : tasks) {
+    const std::size_t size = table.size_of(task);
+    head.add_task_sizes(static_cast<std::uint32_t>(size));
+    task_bytes += size;
+  }
+  std::string out = head.SerializeAsString();
+  out += states;
+  append_field_head(StateDelta::kTasksFieldNumber, task_bytes, out);
+  out.reserve(out.size() + task_bytes);
+  for (const TaskTable::Number task : tasks) table.append_bytes(task, out);
+  return out;
+}
+
 // A set of ids, which it does not copy.
 class MetIds {
  public:
@@ -212,8 +229,7 @@ std::string View::whole_state() const {
   });
   for (const SpecPtr& spec : tables.specs.all()) append_field(StateDelta::kSpecsFieldNumber, *spec, states);
   for (const auto& [id, images] : tables.images.all()) *out.add_service_images() = images;
-  for (const TaskTable::Number task : tables.tasks.all()) write_task(tables.tasks, task, out);
-  return out.SerializeAsString() + states;
+  return with_all_tasks(out, states, tables.tasks);
 }
 
 View View::from_deltas(std::span<const StateDelta> newest_first) {

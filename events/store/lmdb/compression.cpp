@@ -9,7 +9,7 @@
 namespace skein {
 namespace {
 
-constexpr int kCompressionLevel = 3;
+constexpr int kCompressionLevel = 2;  // level 3 takes half as long again, and saves nothing on records and states
 
 struct EndDecompression {
   void operator()(ZSTD_DCtx* context) const { ZSTD_freeDCtx(context); }
@@ -18,12 +18,11 @@ struct EndDecompression {
 }  // namespace
 
 void append_compressed(std::string_view plain, std::string& out) {
-  const std::size_t at = out.size();
-  out.resize(at + ZSTD_compressBound(plain.size()));
-  const std::size_t size =
-      ZSTD_compress(out.data() + at, out.size() - at, plain.data(), plain.size(), kCompressionLevel);
+  const std::size_t size_max = ZSTD_compressBound(plain.size());
+  const auto room = std::make_unique_for_overwrite<char[]>(size_max);  // most of its pages are never touched
+  const std::size_t size = ZSTD_compress(room.get(), size_max, plain.data(), plain.size(), kCompressionLevel);
   CHECK(ZSTD_isError(size) == 0, "zstd cannot compress a value");
-  out.resize(at + size);
+  out.append(room.get(), size);
 }
 
 bool decompress(std::string_view compressed, std::string& plain) {
