@@ -61,11 +61,11 @@ void follow(AggregateWriter<State>& writer, const ProposalResult& result) {
 template <class State>
 typename AggregateActor<State>::behavior_type stream(StreamSelf<State> self, const AggregateArgs& args) {
   crash_loudly(self);
-  self->state.parent = args.parent;
   self->state.writer.emplace(args.log, args.world, nullptr);
   return {
       [self](Wake<State>& wake) {
-        self->state.writer->changed(wake.state);
+        self->state.parent = std::move(wake.parent);
+        self->state.writer->changed(std::move(wake.state));
         take<State>(self, std::move(wake.ask));
       },
       [self](Ask<State>& ask) { take<State>(self, std::move(ask)); },

@@ -6,7 +6,7 @@
 //              Ask<State>        likewise: a decision to make over its newest state
 //              ProposalResult    from the leadership actor, after the fold
 // sends        Propose to the log; Passivated{id, asks taken in} to its parent, once, when nothing is left to do
-// supervised   by its parent, which keeps it in an AggregatePool; ends by itself when the parent drops its handle
+// supervised   by its parent, which keeps it in an AggregatePool; ends by itself when its last handle is dropped
 //              (so it must not be linked: CAF calls that end abnormal)
 // invariants   one proposal in flight; no timers; every ask is answered once
 #pragma once
@@ -18,22 +18,22 @@ class local_actor;
 
 namespace skein {
 
+// Who hears that the actor was passivated.
+using PassivationSink = serves<void(Passivated)>;
+
 // The first ask to an aggregate that was at rest, with its newest state.
 template <class State>
 struct Wake {
   std::shared_ptr<const State> state;
   Ask<State> ask;
+  PassivationSink parent;  // until the next Wake
 };
 template <class State>
 using AggregateActor = serves<void(Wake<State>), void(Ask<State>), void(ProposalResult)>;
 
-// Who hears that the actor was passivated.
-using PassivationSink = serves<void(Passivated)>;
-
 struct AggregateArgs {
   LeadLog log;
   WorldPtr world;
-  PassivationSink parent;
 };
 
 template <class State>

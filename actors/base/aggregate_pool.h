@@ -1,8 +1,7 @@
 // AggregatePool: the active aggregates of one parent, each with its aggregate actor (aggregate_actor.h).
 //
 // The first ask activates an aggregate with its newest state. When its actor has nothing left to do and has taken in
-// all asks, the aggregate is passivated. Its actor is kept for the next aggregate, up to `spares_max` of them: starting
-// and ending an actor costs more than most decisions.
+// all asks, the aggregate is passivated. Its actor becomes a spare one (spare_actors.h).
 //
 // Invariant: an aggregate has one actor at most, so one writer. Part of its parent actor, used on that one's thread.
 #pragma once
@@ -11,9 +10,8 @@
 #include <memory>
 #include <string>
 #include <utility>
-#include <vector>
 
-#include "actors/base/aggregate_actor.h"
+#include "actors/base/spare_actors.h"
 #include "events/base/id_map.h"
 
 namespace skein {
@@ -21,50 +19,46 @@ namespace skein {
 template <class State>
 class AggregatePool {
  public:
-  AggregatePool(caf::local_actor& parent, AggregateArgs args, std::size_t spares_max)
-      : parent_{parent}, args_{std::move(args)}, spares_max_{spares_max} {}
+  // `sink`: the handle of `parent`.
+  AggregatePool(caf::local_actor& parent, PassivationSink sink, std::shared_ptr<SpareActors<State>> spares)
+      : parent_{parent}, sink_{std::move(sink)}, spares_{std::move(spares)} {}
+  AggregatePool(const AggregatePool&) = delete;
+  AggregatePool& operator=(const AggregatePool&) = delete;
+  ~AggregatePool() { release_spares(); }
 
   // `state` is read only if the aggregate is at rest.
   void ask(const std::string& id, const std::shared_ptr<const State>& state, Ask<State> ask) {
+    if (!std::exchange(uses_spares_, true)) spares_->join();
     auto [at, fresh] = active_.try_emplace(id);
-    Held& held = at->second;
-    if (fresh) held = take_one();
+    PooledActor<State>& held = at->second;
+    if (fresh) held = spares_->take(parent_);
     ++held.asked;
     if (!fresh) return caf::anon_send(held.actor, std::move(ask));
-    caf::anon_send(held.actor, Wake<State>{state, std::move(ask)});
+    caf::anon_send(held.actor, Wake<State>{state, std::move(ask), sink_});
   }
 
   void passivated(const Passivated& actor) {
     const auto at = active_.find(actor.id);
     if (at == active_.end() || at->second.asked != actor.handled) return;
-    if (spares_.size() < spares_max_) spares_.push_back(std::move(at->second));
+    spares_->give_back(std::move(at->second));
     active_.erase(at);
   }
 
   bool all_passivated() const { return active_.empty(); }
-  void drop_spares() { spares_ = {}; }
+  // Until the next ask. REQUIRES all_passivated(), unless the pool ends.
+  void release_spares() {
+    if (std::exchange(uses_spares_, false)) spares_->leave();
+  }
   void end() {
     for (const auto& [id, held] : active_) caf::anon_send_exit(held.actor, caf::exit_reason::user_shutdown);
   }
 
  private:
-  struct Held {
-    AggregateActor<State> actor;
-    std::uint64_t asked = 0;  // in all its lives
-  };
-
-  Held take_one() {
-    if (spares_.empty()) return {spawn_aggregate<State>(parent_, args_), 0};
-    Held held = std::move(spares_.back());
-    spares_.pop_back();
-    return held;
-  }
-
   caf::local_actor& parent_;
-  const AggregateArgs args_;
-  const std::size_t spares_max_;
-  IdMap<Held> active_;  // by the aggregate's id
-  std::vector<Held> spares_;
+  const PassivationSink sink_;
+  const std::shared_ptr<SpareActors<State>> spares_;
+  bool uses_spares_ = false;
+  IdMap<PooledActor<State>> active_;  // by the aggregate's id
 };
 
 }  // namespace skein

@@ -33,7 +33,10 @@
 namespace skein {
 namespace {
 
-constexpr std::size_t kSpareActors = 1000;
+template <class State>
+std::shared_ptr<SpareActors<State>> new_spares(const GroupArgs& args) {
+  return std::make_shared<SpareActors<State>>(AggregateArgs{args.log, args.world});
+}
 
 template <class Handle>
 void end_actor(const Handle& handle) {
@@ -47,8 +50,9 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
       args_{std::move(args)},
       term_{args_.seed->term},
       admission_{*args_.seed},
-      cluster_pool_{parent_, {args_.log, args_.world, PassivationSink{args_.self}}, kSpareActors},
-      object_pool_{parent_, {args_.log, args_.world, PassivationSink{args_.self}}, kSpareActors} {
+      task_spares_{new_spares<Task>(args_)},
+      cluster_pool_{parent_, PassivationSink{args_.self}, new_spares<Cluster>(args_)},
+      object_pool_{parent_, PassivationSink{args_.self}, new_spares<Object>(args_)} {
   read_ = args_.seed->read;
   index_ = args_.seed->index.value();
   if (admission_.cluster()) caf::anon_send(args_.log.actor, ValuePolicy{admission_.cluster(), term_});
@@ -156,9 +160,9 @@ void LeaderActors::start_service(const std::string& id, ServicePtr service,
                                         answer(have_reported(node_ids));
                                       }});
   };
-  service_actors_[id] = spawn_service(
-      parent_, {id, std::move(service), std::move(tasks), admission_.nodes(), args_.log, args_.world,
-                ServiceParent{args_.self}, args_.node_id, read_, args_.seed == nullptr, turns_, ask_reported});
+  service_actors_[id] = spawn_service(parent_, {id, std::move(service), std::move(tasks), admission_.nodes(), args_.log,
+                                                args_.world, ServiceParent{args_.self}, args_.node_id, read_,
+                                                args_.seed == nullptr, turns_, task_spares_, ask_reported});
 }
 
 TaskForNode LeaderActors::for_node(const TaskPtr& task, const SpecPtr& spec, bool removed) const {
@@ -477,7 +481,8 @@ void LeaderActors::follow_service(const Change& change) {
 void LeaderActors::follow_task(const FoldedChange& folded) {
   const TaskPtr& task = std::get<TaskPtr>(folded.change.state);
   const TaskChanged told{task, folded.spec, folded.change.removed};
-  node_audience_.task_is(*task, told.removed);
+  const bool may_have_new_node = task->status().state() <= TASK_ASSIGNED;
+  if (may_have_new_node || told.removed) node_audience_.task_is(*task, told.removed);
   if (const auto service = service_actors_.find(task->service_id()); service != service_actors_.end()) {
     refresh_nodes(service->first, service->second);
     caf::anon_send(service->second, told);

@@ -130,6 +130,7 @@ class LeaderActors {
   IndexedIdMap<NodeActor> node_actors_;
   IndexedIdMap<ServiceActor> service_actors_;
   std::set<std::string> gone_services_;  // whose actors may still be asked (ServiceCommands::is_updating)
+  std::shared_ptr<SpareActors<Task>> task_spares_;
   AggregatePool<Cluster> cluster_pool_;
   AggregatePool<Object> object_pool_;      // networks, and the generic kinds
   std::optional<CommandRouter> commands_;  // once the networks actor is there

@@ -34,7 +34,6 @@
 namespace skein {
 namespace {
 
-constexpr std::size_t kSpareTasks = 256;
 constexpr const char* kNodeIsSilent = "the node of a new task does not report";
 
 struct Member {
@@ -154,7 +153,7 @@ void passivate_if_quiet(ServiceSelf self, const PassivateIfQuiet& quiet) {
   forget_slots(state);
   state.tasks.clear();
   if (!state.has_timer && !plan::is_rolling(*state.writer->state())) state.memory.clear();
-  state.streams->drop_spares();
+  state.streams->release_spares();
   state.passivation.passivate();
 }
 
@@ -456,7 +455,7 @@ void start(ServiceSelf self, const ServiceArgs& args) {
   state.removed = args.service == nullptr;
   const ServicePtr service = args.service ? args.service : gone(args.id);
   state.writer.emplace(args.log, args.world, service);
-  state.streams.emplace(*self, AggregateArgs{args.log, args.world, PassivationSink{self}}, kSpareTasks);
+  state.streams.emplace(*self, PassivationSink{self}, args.spares);
   if (args.is_new) state.memory.service_changed(nullptr, service->revision());
   for (const auto& [task, spec] : args.tasks) state.tasks[task->id()] = {task, spec};
   state.args.tasks.clear();

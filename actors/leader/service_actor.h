@@ -30,6 +30,7 @@
 #include <vector>
 
 #include "actors/base/messages.h"
+#include "actors/base/spare_actors.h"
 #include "actors/leader/turn_actor.h"
 
 namespace caf {
@@ -52,6 +53,7 @@ struct ServiceArgs {
   std::function<void(std::function<void(const View&)>)> read;  // LeaderSeed's
   bool is_new = false;                                         // `service` is as its first record has made it
   TurnActor turns;
+  std::shared_ptr<SpareActors<Task>> spares;
   // Asks leadership whether all these nodes report to it at present. The answer comes on another thread.
   std::function<void(std::set<std::string> node_ids, std::function<void(bool)> answer)> ask_reported = {};
 };

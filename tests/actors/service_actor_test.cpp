@@ -40,6 +40,7 @@ class ScaleDownTest : public testing::Test {
       return caf::behavior{[this](const Propose& proposed) { proposals.push_back(proposed); }};
     };
     args.log.actor = caf::actor_cast<ProposalTaker>(actors.root(actors.system().spawn(log)));
+    args.spares = std::make_shared<SpareActors<Task>>(AggregateArgs{args.log, args.world});
     args.turns = spawn_turns(actors.parent());
     actor = actors.root(spawn_service(actors.parent(), args));
     actors.run();

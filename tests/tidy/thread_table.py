@@ -12,6 +12,7 @@ MUTEXES: Table = {
     "actors/base/log_line_queue.h": (1, "passes lines from an actor to a request"),
     "actors/base/peer_table.h": (1, "Raft writes, and requests read"),
     "actors/base/run_queue.h": (1, "the runnable actors, in place of the mutex of CAF's scheduler"),
+    "actors/base/spare_actors.h": (1, "a free list of all services; an owner would cost two messages for each use"),
     "actors/manager/log_disk.cpp": (1, "the queue of the log's background thread"),
     "actors/manager/past/replay_total.h": (1, "the threads of a replay add their results"),
     "actors/manager/past/segment_backfill.h": (1, "the queue of its thread"),

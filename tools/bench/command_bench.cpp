@@ -106,14 +106,15 @@ void WakeATask(benchmark::State& state) {
     std::atomic<int> left{kBatch};
     std::promise<void> done;
     for (int i = 0; i < kBatch; ++i) {
-      const auto actor = spawn_aggregate<Task>(*self.ptr(), {{}, world, parent});
+      const auto actor = spawn_aggregate<Task>(*self.ptr(), {{}, world});
       caf::anon_send(
-          actor,
-          Wake<Task>{task, Ask<Task>{[](const Task&, const DecideContext&) -> Result<Decision> { return Decision{}; },
-                                     {},
-                                     [&](const Outcome&) {
-                                       if (--left == 0) done.set_value();
-                                     }}});
+          actor, Wake<Task>{task,
+                            Ask<Task>{[](const Task&, const DecideContext&) -> Result<Decision> { return Decision{}; },
+                                      {},
+                                      [&](const Outcome&) {
+                                        if (--left == 0) done.set_value();
+                                      }},
+                            parent});
     }
     done.get_future().wait();
   }
