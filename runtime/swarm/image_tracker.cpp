@@ -55,4 +55,16 @@ void ImageTracker::failed(const std::string& image, const std::string& node_id, 
   if (state.holders.empty()) state.registry_until = now + kPatience;
 }
 
+std::string ImageTracker::puller(const std::string& image, Time now) {
+  for (const auto& [id, receiver] : known(image, now).receivers)
+    if (receiver.source.empty()) return id;
+  return {};
+}
+
+void ImageTracker::forget(const std::string& image, const std::string& node_id, Time now) {
+  Known& state = known(image, now);
+  state.receivers.erase(node_id);
+  state.holders.erase(node_id);
+}
+
 }  // namespace skein

@@ -25,6 +25,8 @@ class ImageTracker {
   // `addr`: where it offers the image.
   void has(const std::string& image, const std::string& node_id, const std::string& addr, Time now);
   void failed(const std::string& image, const std::string& node_id, Time now);
+  std::string puller(const std::string& image, Time now);                       // for which others wait; empty: none
+  void forget(const std::string& image, const std::string& node_id, Time now);  // it cannot be reached
   std::size_t images() const { return images_.size(); }
 
  private:

@@ -58,6 +58,12 @@ bool uses_only_registries(const Node& node) {
   });
 }
 
+bool is_unreachable(Gateway& gateway, const std::string& node_id) {
+  NodePtr node;
+  gateway.read([&](const View& view) { node = view.node(node_id); });
+  return !node || node->status().state() == NodeStatus::DOWN || node->status().state() == NodeStatus::DISCONNECTED;
+}
+
 std::string address_with_port(const Node& node, std::uint32_t port) {
   constexpr std::uint32_t kPortMax = 65535;
   if (port == 0 || port > kPortMax || node.status().addr().empty()) return {};
@@ -100,13 +106,30 @@ Result<wire::ImageAdvice> SharedImages::locate(const std::string& node_id, const
   }
   if (is_about_other || is_alone || uses_only_registries(*need->node)) return wire::ImageAdvice{};
   const std::string image = need->node->description().platform().architecture() + " " + question.reference();
+  if (question.kind() == wire::ImageQuestion::WHERE) return advise(*gateway, image, node_id);
   return tracker_owner_.call([&] {
     const auto now = std::chrono::steady_clock::now();
-    if (question.kind() == wire::ImageQuestion::WHERE) return tracker_.ask(image, node_id, now);
     const bool has_it = question.kind() == wire::ImageQuestion::HAVE;
     const std::string addr = has_it ? address_with_port(*need->node, question.port()) : std::string{};
     addr.empty() ? tracker_.failed(image, node_id, now) : tracker_.has(image, node_id, addr, now);
     return wire::ImageAdvice{};
+  });
+}
+
+// Nobody waits for a node, or is sent to one, that the log shows as unreachable.
+wire::ImageAdvice SharedImages::advise(Gateway& gateway, const std::string& image, const std::string& node_id) {
+  const auto now = std::chrono::steady_clock::now();
+  std::string source;
+  const wire::ImageAdvice advice = tracker_owner_.call([&] {
+    wire::ImageAdvice first = tracker_.ask(image, node_id, now);
+    source = first.step() == wire::ImageAdvice::WAIT ? tracker_.puller(image, now) : first.node_id();
+    return first;
+  });
+  if (source.empty() || !is_unreachable(gateway, source)) return advice;
+  spdlog::info("images: not waiting for an unreachable node image={:?} node={}", image, source);
+  return tracker_owner_.call([&] {
+    tracker_.forget(image, source, now);
+    return tracker_.ask(image, node_id, now);
   });
 }
 

@@ -39,6 +39,7 @@ class SharedImages final : public ImageProvider {
   void stop();
 
  private:
+  wire::ImageAdvice advise(Gateway& gateway, const std::string& image, const std::string& node_id);
   std::vector<wire::ManagerAddress> last_named_first(std::vector<wire::ManagerAddress> managers,
                                                      const Credentials& mine, const std::string& reference,
                                                      const std::stop_token& stop);

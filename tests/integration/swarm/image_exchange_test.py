@@ -24,7 +24,7 @@ def listens(node):
 class ImageExchangeTest(unittest.TestCase):
     def form(self, workers):
         """The registry is on the manager's machine, which runs no tasks and keeps no images."""
-        lab = Lab()
+        self.lab = lab = Lab()
         self.addCleanup(lab.clean)
         self.manager, *self.workers = [lab.host(flags=["--insecure-registry", REGISTRY]).start(wait=False)
                                        for _ in range(1 + workers)]
@@ -107,6 +107,23 @@ class ImageExchangeTest(unittest.TestCase):
         wait_until(has_given_up, "the end of the update")
         self.assertEqual(self.manager.get("/services/shop")["UpdateStatus"]["State"], "paused")
         self.assertEqual({task["ID"] for task in self.manager.tasks("shop")}, old)
+
+    def test_nobody_waits_for_a_pulling_node_that_is_cut_off(self):
+        self.form(3)
+        puller, *others = self.workers
+        image, image_id = self.push("one")
+        inside(puller, "nft", "add table ip wall; add chain ip wall out {type filter hook output priority 0;}; "
+               "add rule ip wall out tcp dport 5055 counter drop")
+        for node in others:
+            self.manager.docker("node", "update", "--availability", "pause", node.name)
+        self.manager.create("shop", "--mode", "global", image=image)
+        wait_until(lambda: "packets 0 " not in inside(puller, "nft", "list table ip wall"), "its attempt to pull")
+        self.lab.cut(puller)
+        for node in others:
+            self.manager.docker("node", "update", "--availability", "active", node.name)
+        wait_until(lambda: all(node.docker("ps", "-q") for node in others), "their tasks", 60)
+        self.assertIn("not waiting for an unreachable node", self.manager.log())
+        self.assertEqual(self.pulls(image_id), 1)
 
     def test_a_node_pulls_if_the_disk_of_its_sender_hangs(self):
         self.form(2)

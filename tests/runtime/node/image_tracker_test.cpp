@@ -51,6 +51,18 @@ TEST_F(ImageTrackerTest, ASilentNodeDelaysTheOthersForAWhileOnly) {
   EXPECT_EQ(ask("c"), "wait");
 }
 
+TEST_F(ImageTrackerTest, OneOtherNodePullsInsteadOfAForgottenOne) {
+  EXPECT_EQ(ask("a"), "registry");
+  EXPECT_EQ(tracker.puller("image", now), "a");
+  tracker.forget("image", "a", now);
+  EXPECT_EQ(ask("b"), "registry");
+  EXPECT_EQ(ask("c"), "wait");
+  has("b");
+  EXPECT_EQ(tracker.puller("image", now), "");
+  tracker.forget("image", "b", now);
+  EXPECT_EQ(ask("c"), "registry");
+}
+
 TEST_F(ImageTrackerTest, AfterAFailedPullNobodyWaits) {
   EXPECT_EQ(ask("a"), "registry");
   tracker.failed("image", "a", now);
