@@ -123,7 +123,9 @@ Problem new_problem(const char* code, const ProblemObject& object, std::string w
   problem.set_object_id(object.id);
   problem.set_name(object.name);
   problem.set_what(std::move(what));
-  problem.set_why(bounded_text(without_passwords(why), kProblemTextMax));
+  const std::string whole = without_passwords(why);
+  const std::string_view mark = whole.size() > kProblemTextMax ? "…" : "";
+  problem.set_why(bounded_text(whole, kProblemTextMax - mark.size()).append(mark));
   return problem;
 }
 
