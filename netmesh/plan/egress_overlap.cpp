@@ -39,6 +39,10 @@ Ipv4 address_beside_overlays(const WantedSandbox& sandbox, const Subnet& bridge,
   return highest;
 }
 
+std::array<Subnet, 2> halves_of(const Subnet& subnet) {
+  return {Subnet::around(subnet.base, subnet.prefix + 1), Subnet::around(subnet.broadcast(), subnet.prefix + 1)};
+}
+
 std::string overlap_problem(const SwarmNetworks& state, const Overlay& overlay, Ipv4 own, const Subnet& bridge,
                             Ipv4 egress) {
   const Subnet& subnet = overlay.around(egress).subnet;

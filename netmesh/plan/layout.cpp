@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 #include <functional>
 
 #include "events/base/route_port.h"
@@ -44,12 +43,6 @@ Link inside_end(Ipv4 address, const Subnet& subnet, std::uint32_t mtu) {
   link.mtu = mtu;
   link.addresses = {subnet.with(address)};
   return link;
-}
-
-// Of two routes with one prefix, the kernel uses that of the link that was made first. An overlay with the subnet of
-// the egress bridge gets routes to both halves, because its link may be made later.
-std::array<Subnet, 2> halves_of(const Subnet& subnet) {
-  return {Subnet::around(subnet.base, subnet.prefix + 1), Subnet::around(subnet.broadcast(), subnet.prefix + 1)};
 }
 
 class LayingOut {
