@@ -67,12 +67,12 @@ bool is_serving(const Task& task) { return !task.networks().empty() && task.stat
 
 AssignmentSet::AssignmentSet(WorldPtr world, const std::vector<TaskForNode>& tasks) : world_{std::move(world)} {
   for (const TaskForNode& item : tasks)
-    if (plan::concerns_node(*item.task)) tasks_[item.task->id()] = item;
+    if (plan::concerns_node(*item.task)) tasks_[plan::InlineId{item.task->id()}] = item;
 }
 
 void AssignmentSet::let_go() {
   for (const auto& [id, item] : tasks_) heard_to_ = std::max(heard_to_, item.task->revision());
-  tasks_ = StringMap<TaskForNode>{};  // clear() would keep the buckets
+  tasks_ = plan::InlineIdMap<TaskForNode>{};  // clear() would keep the buckets
 }
 
 void AssignmentSet::restore(std::vector<TaskForNode> tasks) {
@@ -80,7 +80,7 @@ void AssignmentSet::restore(std::vector<TaskForNode> tasks) {
     if (!plan::concerns_node(*item.task)) continue;
     const std::string& id = item.task->id();
     if (item.task->revision() > heard_to_) changed_.insert(id);
-    tasks_[id] = std::move(item);
+    tasks_.insert_or_assign(plan::InlineId{id}, std::move(item));
   }
 }
 
@@ -93,13 +93,13 @@ bool AssignmentSet::must_drain(const TaskForNode& item) const {
 bool AssignmentSet::take(const TaskForNode& item) {
   const std::string& id = item.task->id();
   if (item.removed) {
-    tasks_.erase(id);  // the agent may know it, even if it was not among those that were restored
+    tasks_.erase(plan::InlineId{id});  // the agent may know it, even if it was not among those that were restored
     changed_.erase(id);
     removed_.insert(id);
     return true;
   }
   if (!plan::concerns_node(*item.task)) return false;
-  TaskForNode& known = tasks_[id];
+  TaskForNode& known = tasks_[plan::InlineId{id}];
   if (known.task && known.task->revision() > item.task->revision()) return false;  // read since
   const bool news = !known.task || known.task->desired() != item.task->desired();
   known = item;
@@ -133,7 +133,7 @@ std::vector<AssignmentSet::Message> AssignmentSet::tell(const std::set<std::stri
   open_part();
   std::vector<const TaskForNode*> items;  // orphans first, because the agent makes their successors wait
   items.reserve(ids.size());
-  for (const std::string& id : ids) items.push_back(&tasks_.at(id));
+  for (const std::string& id : ids) items.push_back(&tasks_.at(plan::InlineId{id}));
   std::ranges::stable_partition(items,
                                 [](const TaskForNode* item) { return item->task->status().state() == TASK_ORPHANED; });
   for (const TaskForNode* item : items) {
@@ -150,7 +150,7 @@ std::vector<AssignmentSet::Message> AssignmentSet::complete() {
   changed_.clear();
   removed_.clear();
   std::set<std::string> all;
-  for (const auto& [id, item] : tasks_) all.insert(id);
+  for (const auto& [id, item] : tasks_) all.insert(item.task->id());
   return tell(all, true);
 }
 

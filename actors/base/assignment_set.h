@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "actors/base/node_messages.h"
+#include "actors/plan/network/inline_bytes.h"
 #include "actors/plan/service/slots.h"
-#include "events/views/string_hash.h"
 
 namespace skein {
 
@@ -77,7 +77,7 @@ class AssignmentSet {
 
   WorldPtr world_;
   LogDriver default_log_;
-  StringMap<TaskForNode> tasks_;
+  plan::InlineIdMap<TaskForNode> tasks_;
   std::set<std::string> changed_, removed_;
   std::uint64_t heard_to_ = 0;  // the newest revision of a task when they were let go
 };

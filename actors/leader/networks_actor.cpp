@@ -116,7 +116,8 @@ void follow_task(Self self, const Task& task, const SpecPtr& spec, bool removed)
   if (task.networks().empty()) return;
   self->state.pacing.task_changed();
   if (task.desired() == TASK_RUNNING && is_terminal(task.status().state())) self->state.pacing.note_failure();
-  hold(self, task.id(), removed ? Addresses{} : plan::addresses_of(task));
+  const bool keeps_addresses = !removed && may_hold_resources(task) && self->state.news.has_task(task.id());
+  if (!keeps_addresses) hold(self, task.id(), removed ? Addresses{} : plan::addresses_of(task));
   if (removed || !spec) return self->state.news.task_gone(task.id());
   self->state.news.task_is(task, *spec);
 }

@@ -35,6 +35,7 @@ class IndexedIdMap {
   bool contains(std::string_view id) const { return look_up(id) != nullptr; }
   Place find(std::string_view id) { return find_or(id, end()); }
   ConstPlace find(std::string_view id) const { return find_or(id, end()); }
+  ConstPlace lower_bound(std::string_view id) const { return entries_.lower_bound(id); }
   Value& at(std::string_view id) { return existing(id); }
   const Value& at(std::string_view id) const { return existing(id); }
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "events/base/check.h"
-#include "events/base/id_map.h"
+#include "events/base/indexed_id_map.h"
 #include "events/views/copy_on_write.h"
 #include "events/views/digest_sum.h"
 #include "events/views/state_digest.h"
@@ -92,7 +92,7 @@ class AggregateTable {
   }
 
   DigestKind kind_;
-  IdMap<Entry> entries_;
+  IndexedIdMap<Entry> entries_;
   std::vector<std::string> dirty_;
   DigestSum sum_;
 };

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "actors/plan/network/network_updates.h"
+#include "events/base/hash_index.h"
 #include "events/views/encoded_field.h"
 
 namespace skein::plan {
@@ -36,6 +37,7 @@ class NetworkUpdates::Round {
 
  private:
   static constexpr std::size_t kPiecesAhead = 8;  // in a large cluster, few pieces are in the processor's cache
+  static constexpr std::uint64_t kHashFactor = 0x9E3779B97F4A7C15;  // spreads consecutive numbers
   using Piece = const std::string*;
   using Pieces = std::vector<Piece>;
 
@@ -215,6 +217,11 @@ class NetworkUpdates::Round {
     const auto known = is_new ? updates_.networks_.find(network_id) : updates_.networks_.end();
     if (known == updates_.networks_.end()) return list->second;
     std::vector<Entry> all = entries(known->first, true, known->second.services);
+    all.reserve(all.size() + known->second.tasks.size());
+    for (const auto& [number, task] : known->second.tasks) {
+      __builtin_prefetch(&task->first);
+      __builtin_prefetch(&task->second.node);
+    }
     for (const auto& [number, task] : known->second.tasks) all.push_back({&task_item(*task), !task->second.node->down});
     return list->second = {updates_.is_encrypted(network_id), std::move(all), digest_of(known->second)};
   }
@@ -255,18 +262,24 @@ class NetworkUpdates::Round {
 
   Item& task_item(const TaskEntry& entry) {
     const auto& [id, task] = entry;
-    const auto [at, is_new] = tasks_.try_emplace(&task, Item{id, NetworkChanges::kTasksGoneFieldNumber});
-    if (!is_new || task.node->down) return at->second;
-    at->second.networks = task.common->networks;
-    at->second.there = &encoded_.emplace_back(task.encoded(id));
-    return at->second;
+    const std::string_view own_id = id;
+    const auto hash = static_cast<std::uint32_t>(task.number * kHashFactor >> 32);
+    const auto is_of_entry = [own_id](const Item* item) { return item->id.data() == own_id.data(); };
+    if (Item* const* known = task_index_.find(hash, is_of_entry)) return **known;
+    Item& item = tasks_.emplace_back(Item{own_id, NetworkChanges::kTasksGoneFieldNumber});
+    task_index_.insert(&item, hash);
+    if (task.node->down) return item;
+    item.networks = task.common->networks;
+    item.there = &encoded_.emplace_back(task.encoded(id));
+    return item;
   }
 
   const NetworkUpdates& updates_;  // keys and spans below point into it
   const std::size_t part_bytes_;
   std::deque<std::string> encoded_;
   Items networks_, services_, gone_tasks_;
-  std::unordered_map<const KnownTask*, Item> tasks_;  // for look-up only
+  std::deque<Item> tasks_;
+  HashIndex<Item*> task_index_;  // by KnownTask::number
   Lists news_, wholes_, without_tasks_;
   std::set<std::string> heads_;
   // By node: the news of its overlays. find_listeners() sorts the keys.

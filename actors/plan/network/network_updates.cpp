@@ -293,6 +293,11 @@ void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
   note_task(entry);
 }
 
+bool NetworkUpdates::has_task(const std::string& id) const {
+  const auto known = tasks_.find(id);
+  return known != tasks_.end() && !known->second.common->service_id.empty();
+}
+
 void NetworkUpdates::task_gone(const std::string& id) { forget_task(id); }
 
 // A task's node, networks and spec never change: it joins once, and leaves once. The caller sets `own` and `serves`,

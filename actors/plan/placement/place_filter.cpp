@@ -109,14 +109,17 @@ std::optional<Filter> Filters::first_failure(const NodeLedger& node, std::uint32
   if (!is_platform(*node.node())) return Filter::platform;
   if (!node.has_ports_free(demand_)) return Filter::host_port;
   if (!below_limit(service_tasks)) return Filter::replicas;
-  if (!node.node()->description().disk_trouble().empty()) return Filter::disk;
+  if (node.has_disk_trouble()) return Filter::disk;
   return std::nullopt;
 }
 
-bool Filters::suits(const Node& node) const {
-  return has_plugins(node) && constraints_.satisfied_by(node) && is_platform(node) &&
-         node.description().disk_trouble().empty();
+bool Filters::matches(const Node& node) const {
+  return has_plugins(node) && constraints_.satisfied_by(node) && is_platform(node);
 }
+
+bool Filters::suits(const Node& node) const { return matches(node) && node.description().disk_trouble().empty(); }
+
+bool Filters::suits(const NodeLedger& node) const { return matches(*node.node()) && !node.has_disk_trouble(); }
 
 bool Filters::has_room(const NodeLedger& node, std::uint32_t service_tasks) const {
   return node.has_resources(demand_) && node.has_ports_free(demand_) && below_limit(service_tasks);

@@ -46,9 +46,11 @@ class Filters {
   std::optional<Filter> first_failure(const NodeLedger& node, std::uint32_t service_tasks) const;
   // The two halves of a pass: what only the node's description decides, and what every placement changes.
   bool suits(const Node& node) const;
+  bool suits(const NodeLedger& node) const;  // the same; for most specs it does not read the description
   bool has_room(const NodeLedger& node, std::uint32_t service_tasks) const;
 
  private:
+  bool matches(const Node& node) const;
   bool has_plugins(const Node& node) const;
   bool is_platform(const Node& node) const;
   bool below_limit(std::uint32_t service_tasks) const;

@@ -33,7 +33,7 @@ std::optional<PlacementTable::Number> GroupPlacement::walk() const {
     if (++steps > Placer::kWalk) return std::nullopt;
     if (load_.tasks(place.node) > 0 || load_.penalty(spec_.version(), place.node, now_.ns) > 0) continue;
     const NodeLedger& ledger = table_.ledger(place.node);
-    if (filters_.suits(*ledger.node()) && filters_.has_room(ledger, 0)) return place.node;
+    if (filters_.suits(ledger) && filters_.has_room(ledger, 0)) return place.node;
   }
   return std::nullopt;
 }
@@ -61,7 +61,7 @@ void GroupPlacement::grow_tree() {
 
 bool GroupPlacement::fits(Candidate& candidate) const {
   const NodeLedger& ledger = table_.ledger(candidate.node);
-  if (!candidate.suits) candidate.suits = filters_.suits(*ledger.node());
+  if (!candidate.suits) candidate.suits = filters_.suits(ledger);
   return candidate.suits && filters_.has_room(ledger, candidate.service_tasks());
 }
 

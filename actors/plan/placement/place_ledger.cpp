@@ -22,6 +22,7 @@ void NodeLedger::describe(std::shared_ptr<const Node> node) {
   node_ = std::move(node);
   available_ =
       node_ && node_->status().state() == NodeStatus::READY && node_->spec().availability() == NodeSpec::ACTIVE;
+  has_disk_trouble_ = node_ && !node_->description().disk_trouble().empty();
   generic_.clear();
   total_cpus_ = node_ ? node_->description().resources().nano_cpus() : 0;
   total_memory_ = node_ ? node_->description().resources().memory_bytes() : 0;

@@ -38,6 +38,7 @@ class NodeLedger {
   const Node* node() const { return node_.get(); }
   // Ready and active: takes new tasks.
   bool is_available() const { return available_; }
+  bool has_disk_trouble() const { return has_disk_trouble_; }
   bool is_unused() const { return !node_ && tasks_ == 0; }
 
   bool has_resources(const Demand& demand) const;  // with generic ones
@@ -63,6 +64,7 @@ class NodeLedger {
   std::string id_;
   std::shared_ptr<const Node> node_;
   bool available_ = false;
+  bool has_disk_trouble_ = false;
   std::int64_t total_cpus_ = 0;
   std::int64_t total_memory_ = 0;
   std::int64_t taken_cpus_ = 0;

@@ -92,7 +92,7 @@ PlacementTable::Number PlacementTable::number(std::string_view id) {
     free_.pop_back();
   }
   nodes_[node].ledger = std::make_unique<NodeLedger>(std::string{id});
-  numbers_.emplace(std::string{id}, node);
+  numbers_[nodes_[node].ledger->id()] = node;
   ranks_current_ = false;
   return node;
 }

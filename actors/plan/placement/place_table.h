@@ -19,7 +19,7 @@
 #include <vector>
 
 #include "actors/plan/placement/place_ledger.h"
-#include "events/base/id_map.h"
+#include "events/base/indexed_id_map.h"
 #include "events/views/string_hash.h"
 
 namespace skein::plan {
@@ -137,7 +137,7 @@ class PlacementTable {
 
   std::vector<Slot> nodes_;
   std::vector<Number> free_;
-  IdMap<Number> numbers_;
+  IndexedIdMap<Number> numbers_;
   bool ranks_current_ = true;
   std::vector<Number> touched_;
   std::set<Place> order_;
