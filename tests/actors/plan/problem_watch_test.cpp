@@ -386,6 +386,13 @@ TEST_F(ProblemWatchTest, ManyTasksTakeSeveralReads) {
   EXPECT_THAT(present(), ElementsAre("service-replicas", "service-replicas", "service-replicas"));
 }
 
+TEST(NodeProblemsTest, ACauseThatIsCutEndsWithAMark) {
+  const auto shown = [](const std::string& why) { return new_problem("node-down", {"node", "a", "a"}, "", why).why(); };
+  EXPECT_EQ(shown(std::string(500, 'x')), std::string(500, 'x'));
+  EXPECT_EQ(shown(std::string(501, 'x')), std::string(497, 'x') + "…");
+  EXPECT_EQ(shown(std::string(496, 'x') + "äöü"), std::string(496, 'x') + "…");
+}
+
 TEST(NodeProblemsTest, WarningsOfTheLeaderAreProblemsAndUnknownReportsAreNot) {
   Node node;
   node.mutable_status()->set_state(NodeStatus::READY);

@@ -54,6 +54,13 @@ TEST_P(Deltas, CanBeFoldedOn) {
   EXPECT_EQ(without_commands(past), without_commands(live));
 }
 
+TEST_P(Deltas, AWholeStateDoesNotDependOnTheOrderInMemory) {
+  History history{GetParam()};
+  View live;
+  for (int record = 0; record < 300; ++record) live.apply(history.next(8));
+  EXPECT_EQ(View::from_snapshot(live.to_snapshot()).whole_state(), live.whole_state());
+}
+
 TEST_P(Deltas, AFrozenViewStaysAsItWasWhileRecordsAreFolded) {
   History history{GetParam()};
   View live;
