@@ -1,4 +1,4 @@
-// SpareActors: aggregate actors that stand for nothing at present, for reuse by the AggregatePools of one term.
+// SpareActors: idle aggregate actors, for reuse by the AggregatePools of one term.
 //
 // Starting and ending an actor costs more than most decisions. All services share their spares, and get the one that
 // was used last: a few then serve any number of tasks, and stay in the processor's cache. Threads: any.
@@ -16,7 +16,7 @@ namespace skein {
 template <class State>
 struct PooledActor {
   AggregateActor<State> actor;
-  std::uint64_t asked = 0;  // for all the aggregates that it has stood for
+  std::uint64_t asked = 0;  // for all its aggregates so far
 };
 
 template <class State>
@@ -32,7 +32,8 @@ class SpareActors {
     ++pools_;
   }
   void leave() {
-    std::vector<PooledActor<State>> ending;  // after the lock, because one may hold the last handle of another parent
+    // Destroyed after the lock is released, because an actor may hold the last handle of another pool's parent.
+    std::vector<PooledActor<State>> ending;
     const std::lock_guard lock{mutex_};
     if (--pools_ == 0) ending.swap(spares_);
   }
@@ -49,7 +50,7 @@ class SpareActors {
     return last;
   }
 
-  // REQUIRES: it has handled all that it was asked. It ends if there are enough.
+  // REQUIRES: it has handled all that it was asked. Beyond kSparesMax, the actor ends.
   void give_back(PooledActor<State> spare) {
     const std::lock_guard lock{mutex_};
     if (spares_.size() < kSparesMax) spares_.push_back(std::move(spare));

@@ -243,7 +243,7 @@ void PeerLink::ended(const grpc::Status& status) {
   const MutexLock lock{mutex_};
   if (status.ok() || closed_ || parts_.calls->ending()) return;
   std::string why = refusal_of(status, parts_.addr).text;
-  if (why.starts_with("this node ")) why = "it answers: " + why;  // the words of the other side
+  if (why.starts_with("this node ")) why = "it answers: " + why;
   if (why != trouble_) spdlog::warn("managers: manager is not reachable manager={} error={:?}", parts_.node_id, why);
   trouble_ = why;
 }
