@@ -120,7 +120,7 @@ Result<wire::ImageAdvice> SharedImages::locate(const std::string& node_id, const
 wire::ImageAdvice SharedImages::advise(Gateway& gateway, const std::string& image, const std::string& node_id) {
   const auto now = std::chrono::steady_clock::now();
   std::string source;
-  const wire::ImageAdvice advice = tracker_owner_.call([&] {
+  wire::ImageAdvice advice = tracker_owner_.call([&] {
     wire::ImageAdvice first = tracker_.ask(image, node_id, now);
     source = first.step() == wire::ImageAdvice::WAIT ? tracker_.puller(image, now) : first.node_id();
     return first;
