@@ -18,7 +18,7 @@ class local_actor;
 
 namespace skein {
 
-// Who hears that the actor was passivated.
+// The parent, which gets Passivated.
 using PassivationSink = serves<void(Passivated)>;
 
 // The first ask to an aggregate that was at rest, with its newest state.

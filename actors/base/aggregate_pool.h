@@ -45,7 +45,7 @@ class AggregatePool {
   }
 
   bool all_passivated() const { return active_.empty(); }
-  // Until the next ask. REQUIRES all_passivated(), unless the pool ends.
+  // Lets the spare actors end, unless another pool uses them. REQUIRES all_passivated(), except in the destructor.
   void release_spares() {
     if (std::exchange(uses_spares_, false)) spares_->leave();
   }

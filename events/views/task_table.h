@@ -56,11 +56,11 @@ class TaskTable {
   std::shared_ptr<const Task> get(Number task) const;
   std::vector<TaskBytes> bytes() const;  // of all, in no order
   void append_bytes(Number task, std::string& out) const;
-  std::size_t size_of(Number task) const;  // of those bytes
+  std::size_t size_of(Number task) const;  // the number of bytes that append_bytes() adds
   std::string_view id(Number task) const;
   PackedTaskKeys keys(Number task) const;  // valid until the task changes
 
-  std::vector<Number> all_by_service() const;  // in the order of their services' ids, then of their own
+  std::vector<Number> all_by_service() const;  // sorted by service id, then by task id
   // In id order.
   std::vector<Number> all() const;
   std::vector<Number> of_service(std::string_view service_id) const { return sorted(by_service_.members(service_id)); }

@@ -1,4 +1,4 @@
-// A message can carry bytes that are already encoded as an unknown field, which is written as it is.
+// Access to an unknown field that carries encoded bytes. libprotobuf serialises such a field unchanged.
 #pragma once
 #include <google/protobuf/message.h>
 #include <google/protobuf/unknown_field_set.h>

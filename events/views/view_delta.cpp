@@ -48,7 +48,7 @@ void write_task(const TaskTable& tasks, TaskTable::Number task, StateDelta& out)
   out.add_task_sizes(static_cast<std::uint32_t>(out.tasks().size() - before));
 }
 
-// The tasks are most of a whole state, so they are copied once. Ordered by service, they compress better and faster.
+// Tasks are most of a whole state, so they are copied only once. The order by service keeps equal values together.
 std::string with_all_tasks(StateDelta& head, std::string_view states, const TaskTable& table) {
   const std::vector<TaskTable::Number> tasks = table.all_by_service();
   std::size_t task_bytes = 0;

@@ -25,8 +25,8 @@ class ImageTracker {
   // `addr`: where it offers the image.
   void has(const std::string& image, const std::string& node_id, const std::string& addr, Time now);
   void failed(const std::string& image, const std::string& node_id, Time now);
-  std::string puller(const std::string& image, Time now);                       // for which others wait; empty: none
-  void forget(const std::string& image, const std::string& node_id, Time now);  // it cannot be reached
+  std::string puller(const std::string& image, Time now);                       // empty: no node is pulling it
+  void forget(const std::string& image, const std::string& node_id, Time now);  // for an unreachable node
   std::size_t images() const { return images_.size(); }
 
  private:

@@ -116,7 +116,7 @@ Result<wire::ImageAdvice> SharedImages::locate(const std::string& node_id, const
   });
 }
 
-// Nobody waits for a node, or is sent to one, that the log shows as unreachable.
+// If the log shows the advice's source as unreachable, the tracker forgets that node and is asked once more.
 wire::ImageAdvice SharedImages::advise(Gateway& gateway, const std::string& image, const std::string& node_id) {
   const auto now = std::chrono::steady_clock::now();
   std::string source;

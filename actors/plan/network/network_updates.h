@@ -58,7 +58,7 @@ class NetworkUpdates {
   void service_gone(const std::string& id);
   void task_is(const Task& task, const SpecVersion& spec);
   void task_gone(const std::string& id);
-  bool has_task(const std::string& id) const;  // with addresses, which never change
+  bool has_task(const std::string& id) const;  // only tasks with addresses are known; those never change
 
   // From now on it is told what is new; the whole first, without the tasks of networks whose digest is in `held`.
   void listen(const std::string& node_id, const TaskDigests& held = {});

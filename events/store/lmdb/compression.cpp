@@ -9,7 +9,7 @@
 namespace skein {
 namespace {
 
-constexpr int kCompressionLevel = 2;  // level 3 takes half as long again, and saves nothing on records and states
+constexpr int kCompressionLevel = 2;  // level 3 takes up to 1.5 times as long, for about the same size
 
 struct EndDecompression {
   void operator()(ZSTD_DCtx* context) const { ZSTD_freeDCtx(context); }
