@@ -46,8 +46,8 @@ struct ServiceState {
   ServiceArgs args;
   std::optional<AggregateWriter<Service>> writer;
   IdMap<Member> tasks;
-  std::optional<plan::SlotPlanner> slots;  // points into `tasks`
-  std::uint64_t planned_revision = 0;      // of the service, at the last plan; 0: nodes or all tasks have changed since
+  std::optional<plan::SlotPlanner> slots;      // points into `tasks`
+  std::uint64_t planned_revision = 0;          // of the service, at the last plan; 0: all tasks have changed since
   std::optional<AggregatePool<Task>> streams;  // of tasks with something to do
   IdMap<TaskState> asked_for;                  // changes of the desired state under way
   std::size_t removals_under_way = 0;          // among those
@@ -350,7 +350,7 @@ plan::ReconcileInput look(ServiceSelf self) {
   return input;
 }
 
-// The slots are indexed only for the second plan with the same service and nodes: many changes need just one.
+// The slots are indexed only for the second plan of a service's revision: many changes need just one.
 plan::ReconcilePlan next_plan(ServiceSelf self) {
   ServiceState& state = self->state;
   plan::ReconcileInput input = look(self);
@@ -443,7 +443,6 @@ void on_service(ServiceSelf self, const StateChanged<Service>& changed) {
 void on_nodes(ServiceSelf self, const NodesChanged& changed) {
   const std::shared_ptr<const NodeTable> before = std::exchange(self->state.args.nodes, changed.nodes);
   if (changed.changed.empty()) return;  // only nodes without its tasks have changed
-  if (!service::is_global(self->state.writer->state()->spec())) forget_slots(self->state);
   if (self->state.slots) self->state.slots->node_changed(changed.changed);
   self->state.memory.node_changed(changed.changed, before->find(changed.changed), changed.index);
   with_tasks(self, [self] { queue_reconcile(self); });

@@ -1,5 +1,7 @@
 #include "actors/plan/service/slot_planner.h"
 
+#include <algorithm>
+
 #include "actors/plan/service/roll_out.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
@@ -45,6 +47,7 @@ void SlotPlanner::remove(const Task& task) {
 }
 
 void SlotPlanner::node_changed(const std::string& id) {
+  if (!is_global_) return (void)changed_nodes_.insert(id);
   if (const SlotKey key{0, id}; tasks_.contains(key)) return open(key);
   vacant_.insert(id);
 }
@@ -57,6 +60,14 @@ void SlotPlanner::forget_unfit_nodes(const ReconcileInput& input, const Reconcil
   });
   for (const NewTask& task : plan.new_tasks)
     if (!tasks_.contains(task.key)) vacant_.insert(task.key.node);
+}
+
+void SlotPlanner::open_slots_on_changed_nodes() {
+  if (changed_nodes_.empty()) return;
+  const auto is_affected = [this](const TaskWithSpec& entry) { return changed_nodes_.contains(entry.task->node_id()); };
+  for (const auto& [key, of_slot] : tasks_)
+    if (std::ranges::any_of(of_slot, is_affected)) open(key);
+  changed_nodes_.clear();
 }
 
 void SlotPlanner::open(const SlotKey& key) {
@@ -73,6 +84,7 @@ void SlotPlanner::close(const SteadySlot& steady) {
 }
 
 std::optional<ReconcilePlan> SlotPlanner::plan(ReconcileInput& input) {
+  open_slots_on_changed_nodes();
   LeftOutSlots& left_out = input.left_out.emplace(LeftOutSlots{tasks_.size(), is_steady_});
   std::set<std::string_view> node_ids{vacant_.begin(), vacant_.end()};
   const auto include = [&](const SlotKey& key) {

@@ -1,9 +1,8 @@
 // SlotPlanner: the plans of reconcile(), at a cost that depends only on the slots in which something is under way.
 //
 // A slot is steady if a plan only counts it: its one task runs on a good node, or has completed its part of a job. Such
-// a slot is left out until one of its tasks changes, or a roll-out is about to reach it.
-// A SlotPlanner is valid for one revision of the service and one state of the nodes of its tasks; that of a global
-// service follows the nodes by node_changed().
+// a slot is left out until one of its tasks or their nodes changes, or a roll-out is about to reach it.
+// A SlotPlanner is valid for one revision of the service.
 // Pure. It points to the owner's tasks and specs.
 #pragma once
 #include <cstdint>
@@ -26,7 +25,7 @@ class SlotPlanner {
   // When a task changes, remove its old state before that is freed, and add the new one.
   void add(const TaskWithSpec& entry);
   void remove(const Task& task);
-  // For global services, when a node joins, changes or leaves.
+  // When a node joins, changes or leaves. A replicated service then compares each task's node once, in its next plan.
   void node_changed(const std::string& id);
 
   // Fills in the tasks, and the nodes for a global service. nullopt: this decision depends on all slots, so call
@@ -37,6 +36,7 @@ class SlotPlanner {
   bool is_of_past_run(const Task& task) const;
   SlotKey key_of(const Task& task) const { return is_global_ ? SlotKey{0, task.node_id()} : SlotKey{task.slot(), {}}; }
   void forget_unfit_nodes(const ReconcileInput& input, const ReconcilePlan& plan);
+  void open_slots_on_changed_nodes();
   void open(const SlotKey& key);
   void close(const SteadySlot& steady);
 
@@ -47,6 +47,7 @@ class SlotPlanner {
   std::set<SlotKey> open_;                              // the slots that are not steady
   std::set<SlotKey> outdated_;                          // steady ones whose task a roll-out has to replace
   std::set<std::string> vacant_;                        // nodes without a task of the global service that may need one
+  std::set<std::string> changed_nodes_;                 // since the last plan of a replicated service
   std::string is_steady_;                               // as LeftOutSlots::is_steady
 };
 

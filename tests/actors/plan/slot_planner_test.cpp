@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <map>
 #include <memory>
 #include <set>
@@ -86,7 +87,7 @@ class SlotHistory {
         task.set_revision(task.revision() + 1'000'000);
       }
     }
-    if (one_in(is_global_ ? 15 : 50)) change_node(draw_node());
+    if (one_in(15)) change_node(draw_node());
   }
 
   void change_node(const std::string& id) {
@@ -96,7 +97,6 @@ class SlotHistory {
     node.set_down_since_ns(world.now_ns);
     node.mutable_spec()->set_availability(one_in(5) ? NodeSpec::DRAIN : NodeSpec::ACTIVE);
     node.mutable_description()->set_hostname(one_in(3) ? "bad" : "good");
-    if (!is_global_) return void(revision_ = 0);
     if (one_in(4)) node.mutable_spec()->set_availability(NodeSpec::PAUSE);
     if (one_in(6)) world.nodes.erase(id);
     if (planner_) planner_->node_changed(id);
@@ -229,6 +229,21 @@ std::size_t tasks_read_by_second_run(std::uint64_t completions) {
   }
   EXPECT_EQ(history.world.tasks.size(), 2 * completions);
   return history.tasks_read;
+}
+
+TEST(SlotPlannerTest, AChangeOfANodeReadsOnlyTheSlotsOnIt) {
+  SlotHistory history{1};
+  ServiceSpec spec;
+  spec.mutable_replicated()->set_replicas(90);
+  history.world.set_spec(spec);
+  for (int step = 0; step < 40; ++step) history.step();
+  const auto is_on_node = [](const auto& each) { return each.second.node_id() == "n1"; };
+  const auto on_node = static_cast<std::size_t>(std::ranges::count_if(history.world.tasks, is_on_node));
+  ASSERT_GT(on_node, 0U);
+  history.tasks_read = 0;
+  history.change_node("n1");
+  history.step();
+  EXPECT_EQ(history.tasks_read, on_node);
 }
 
 TEST(SlotPlannerTest, TenTimesTheSlotsReadAtMostTwelveTimesTheTasks) {
