@@ -69,7 +69,7 @@ std::shared_ptr<grpc::Channel> open_channel(const std::string& addr, const std::
 void say_versions(grpc::ClientContext& context) { context.AddMetadata(kVersionsKey, to_text(kWireVersions)); }
 
 Refusal refusal_of(const grpc::Status& status, const std::string& addr) {
-  if (!status.error_details().empty()) return to_refusal(status);
+  if (is_refused_by_peer(status)) return to_refusal(status);
   return {Errc::unavailable,
           addr + " cannot be reached: " + (status.ok() ? "it closed the connection" : status.error_message())};
 }

@@ -242,8 +242,7 @@ void PeerLink::over(Stream& stream) {
 void PeerLink::ended(const grpc::Status& status) {
   const MutexLock lock{mutex_};
   if (status.ok() || closed_ || parts_.calls->ending()) return;
-  std::string why = refusal_of(status, parts_.addr).text;
-  if (why.starts_with("this node ")) why = "it answers: " + why;
+  const std::string why = (is_refused_by_peer(status) ? "it answers: " : "") + refusal_of(status, parts_.addr).text;
   if (why != trouble_) spdlog::warn("managers: manager is not reachable manager={} error={:?}", parts_.node_id, why);
   trouble_ = why;
 }
