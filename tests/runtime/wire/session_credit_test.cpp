@@ -77,5 +77,16 @@ TEST_F(SessionCreditTest, AMessageThatIsTooLongEndsTheSession) {
   EXPECT_TRUE(session.said->ends.take());
 }
 
+TEST_F(SessionCreditTest, AMessageThatCannotBeParsedEndsTheSession) {
+  auto message = std::make_shared<wire::FromAgent>();
+  message->mutable_hello()->set_addr("\xff");  // libprotobuf writes a string that is not UTF-8, but does not read it
+  said->put(message);
+  const auto why = told->ends.take();
+  ASSERT_TRUE(why);
+  EXPECT_EQ(why->text, "a message of node " + object_id('w') + " is damaged");
+  EXPECT_TRUE(session.said->ends.take());
+  EXPECT_EQ(session.said->messages.size(), 0U);
+}
+
 }  // namespace
 }  // namespace skein
