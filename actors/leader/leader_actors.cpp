@@ -481,8 +481,7 @@ void LeaderActors::follow_service(const Change& change) {
 void LeaderActors::follow_task(const FoldedChange& folded) {
   const TaskPtr& task = std::get<TaskPtr>(folded.change.state);
   const TaskChanged told{task, folded.spec, folded.change.removed};
-  const bool may_have_new_node = task->status().state() <= TASK_ASSIGNED;
-  if (may_have_new_node || told.removed) node_audience_.task_is(*task, told.removed);
+  node_audience_.task_changed(*task, told.removed);
   if (const auto service = service_actors_.find(task->service_id()); service != service_actors_.end()) {
     refresh_nodes(service->first, service->second);
     caf::anon_send(service->second, told);

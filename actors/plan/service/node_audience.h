@@ -19,6 +19,10 @@ class NodeAudience {
  public:
   void service_is(const Service& service, bool removed);  // a new one has the present table
   void task_is(const Task& task, bool removed);
+  // As task_is(), for a caller that reports every change of the task: those after its assignment cost no look-up.
+  void task_changed(const Task& task, bool removed) {
+    if (removed || task.status().state() <= TASK_ASSIGNED) task_is(task, removed);
+  }
 
   // The services that are to get the new table.
   std::vector<std::string> node_changed(const std::string& node_id);
