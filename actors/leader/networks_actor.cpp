@@ -76,11 +76,9 @@ void follow_network(Self self, const NetworkPtr& network, bool removed) {
 
 bool is_down(const Node& node) { return node.status().state() == NodeStatus::DOWN; }  // nobody waits for it
 
-bool is_unreachable(const Node& node) { return is_down(node) || node.status().state() == NodeStatus::DISCONNECTED; }
-
 bool has_just_failed(const NetworksState& state, const Node& node) {
   const auto before = state.nodes.find(node.id());
-  return is_unreachable(node) && before != state.nodes.end() &&
+  return node::is_down_or_disconnected(node) && before != state.nodes.end() &&
          before->second->status().state() != node.status().state();
 }
 

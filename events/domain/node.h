@@ -31,6 +31,10 @@ struct NodeFacts {
   bool quorum_without = true;  // the group keeps its quorum when this node leaves it
 };
 
+inline bool is_down_or_disconnected(const Node& node) {
+  return node.status().state() == NodeStatus::DOWN || node.status().state() == NodeStatus::DISCONNECTED;
+}
+
 // The first event of a node. `joined.spec.role` is set to `joined.role`.
 Event joined(const NodeId& id, NodeJoined joined);
 

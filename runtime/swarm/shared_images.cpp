@@ -9,6 +9,7 @@
 #include <optional>
 
 #include "events/domain/image_pins.h"
+#include "events/domain/node.h"
 #include "runtime/system/host_address.h"
 
 namespace skein {
@@ -61,7 +62,7 @@ bool uses_only_registries(const Node& node) {
 bool is_unreachable(Gateway& gateway, const std::string& node_id) {
   NodePtr node;
   gateway.read([&](const View& view) { node = view.node(node_id); });
-  return !node || node->status().state() == NodeStatus::DOWN || node->status().state() == NodeStatus::DISCONNECTED;
+  return !node || node::is_down_or_disconnected(*node);
 }
 
 std::string address_with_port(const Node& node, std::uint32_t port) {
@@ -116,21 +117,19 @@ Result<wire::ImageAdvice> SharedImages::locate(const std::string& node_id, const
   });
 }
 
-// If the log shows the advice's source as unreachable, the tracker forgets that node and is asked once more.
+// The tracker forgets each source that the log shows as unreachable, so every pass of the loop leaves one fewer.
 wire::ImageAdvice SharedImages::advise(Gateway& gateway, const std::string& image, const std::string& node_id) {
   const auto now = std::chrono::steady_clock::now();
-  std::string source;
-  wire::ImageAdvice advice = tracker_owner_.call([&] {
-    wire::ImageAdvice first = tracker_.ask(image, node_id, now);
-    source = first.step() == wire::ImageAdvice::WAIT ? tracker_.puller(image, now) : first.node_id();
-    return first;
-  });
-  if (source.empty() || !is_unreachable(gateway, source)) return advice;
-  spdlog::info("images: not waiting for an unreachable node image={:?} node={}", image, source);
-  return tracker_owner_.call([&] {
-    tracker_.forget(image, source, now);
-    return tracker_.ask(image, node_id, now);
-  });
+  for (std::string source;;) {
+    wire::ImageAdvice advice = tracker_owner_.call([&] {
+      if (!source.empty()) tracker_.forget(image, source, now);
+      wire::ImageAdvice next = tracker_.ask(image, node_id, now);
+      source = next.step() == wire::ImageAdvice::WAIT ? tracker_.puller(image, now) : next.node_id();
+      return next;
+    });
+    if (source.empty() || !is_unreachable(gateway, source)) return advice;
+    spdlog::info("images: not waiting for an unreachable node image={:?} node={}", image, source);
+  }
 }
 
 Result<void> SharedImages::fetch_from(const std::string& addr, const Credentials& mine, const wire::ImageWanted& wanted,

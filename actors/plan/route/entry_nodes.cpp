@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "events/base/text_encoding.h"
+#include "events/domain/node.h"
 #include "events/domain/spec/route_labels.h"
 
 namespace skein::plan {
@@ -12,10 +13,6 @@ namespace {
 constexpr std::size_t kEntryProblemBytesMax = 500;
 
 bool has_entry_label(const NodePtr& node) { return node && route::has_entry_label(node->spec()); }
-
-bool machine_responds(const Node& node) {
-  return node.status().state() != NodeStatus::DOWN && node.status().state() != NodeStatus::DISCONNECTED;
-}
 
 }  // namespace
 
@@ -101,7 +98,7 @@ std::map<std::string, std::set<std::string>> EntryNodes::closed_ports() const {
 bool EntryNodes::is_drained(const std::string& task_id, std::uint64_t number) const {
   return std::ranges::all_of(nodes_, [&](const auto& each) {
     const Entry& entry = each.second;
-    if (!entry.node || !machine_responds(*entry.node)) return true;
+    if (!entry.node || node::is_down_or_disconnected(*entry.node)) return true;
     if (!entry.has_session)
       return !is_entry(entry) || entry.lacks_proxy || !route::can_serve_routes(entry.node->description());
     return entry.holds != Holds::unknown && entry.confirmed >= std::min(entry.told, number) &&
@@ -138,7 +135,7 @@ std::vector<EntryStatus> EntryNodes::status() const {
     if (!route::can_serve_routes(entry.node->description())) {
       one.set_state(EntryStatus::FAILED);
       one.set_problem("it runs skein " + entry.node->description().engine_version() + ", and routes need 0.3");
-    } else if (!entry.has_session || !machine_responds(*entry.node)) {
+    } else if (!entry.has_session || node::is_down_or_disconnected(*entry.node)) {
       one.set_state(EntryStatus::SILENT);
     } else if (!entry.problem.empty()) {
       one.set_state(EntryStatus::FAILED);

@@ -7,6 +7,7 @@
 
 #include "actors/plan/route/route_weights.h"
 #include "events/domain/canary.h"
+#include "events/domain/node.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/settings.h"
 #include "events/domain/spec/route_labels.h"
@@ -59,8 +60,7 @@ void RouteUpdates::set_cluster(const Cluster& cluster) {
 }
 
 void RouteUpdates::set_node(const Node& node, bool removed) {
-  const NodeStatus::State state = node.status().state();
-  const bool is_unreachable = removed || state == NodeStatus::DOWN || state == NodeStatus::DISCONNECTED;
+  const bool is_unreachable = removed || node::is_down_or_disconnected(node);
   if (is_unreachable ? !unreachable_nodes_.insert(node.id()).second : unreachable_nodes_.erase(node.id()) == 0) return;
   for (const auto& [id, known] : services_)
     for (const auto& [task_id, task] : known.tasks)
