@@ -125,6 +125,22 @@ class ImageExchangeTest(unittest.TestCase):
         self.assertIn("not waiting for an unreachable node", self.manager.log())
         self.assertEqual(self.pulls(image_id), 1)
 
+    def test_a_node_is_sent_to_none_of_two_senders_that_are_cut_off(self):
+        self.form(3)
+        late, *senders = self.workers
+        image, image_id = self.push("one")
+        self.manager.docker("node", "update", "--availability", "pause", late.name)
+        self.manager.create("shop", "--mode", "global", image=image)
+        self.manager.wait_running("shop", 2, 60)
+        for node in senders:
+            self.lab.cut(node)
+        wait_until(lambda: all(self.manager.nodes()[node.name][0] == "Down" for node in senders), "two down", 60)
+        self.manager.docker("node", "update", "--availability", "active", late.name)
+        wait_until(lambda: late.docker("ps", "-q"), "its task", 60)
+        self.assertEqual(self.manager.log().count("not waiting for an unreachable node"), 2)
+        self.assertNotIn("cannot fetch from another node", late.log())
+        self.assertEqual(self.pulls(image_id), 2)
+
     def test_a_node_pulls_if_the_disk_of_its_sender_hangs(self):
         self.form(2)
         sender, late = self.workers
