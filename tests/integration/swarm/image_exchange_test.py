@@ -125,7 +125,7 @@ class ImageExchangeTest(unittest.TestCase):
         self.assertIn("not waiting for an unreachable node", self.manager.log())
         self.assertEqual(self.pulls(image_id), 1)
 
-    def test_a_node_is_sent_to_none_of_two_senders_that_are_cut_off(self):
+    def test_a_node_pulls_at_once_if_both_senders_are_cut_off(self):
         self.form(3)
         late, *senders = self.workers
         image, image_id = self.push("one")
