@@ -134,8 +134,8 @@ std::vector<AssignmentSet::Message> AssignmentSet::tell(const std::set<std::stri
   std::vector<const TaskForNode*> items;  // orphans first, because the agent makes their successors wait
   items.reserve(ids.size());
   for (const std::string& id : ids) items.push_back(&tasks_.at(plan::InlineId{id}));
-  std::ranges::stable_partition(items,
-                                [](const TaskForNode* item) { return item->task->status().state() == TASK_ORPHANED; });
+  std::stable_partition(items.begin(), items.end(),
+                        [](const TaskForNode* item) { return item->task->status().state() == TASK_ORPHANED; });
   for (const TaskForNode* item : items) {
     AssignedTask task = assigned(*item);
     const std::size_t size = task.ByteSizeLong();

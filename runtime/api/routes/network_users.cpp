@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <span>
 
 #include "events/domain/service.h"
 #include "runtime/api/json/containers/container_networks_json.h"
@@ -43,7 +44,9 @@ std::string vip_on(const Service& service, const std::string& network_id) {
 Json service_entry(const Network& network, const Service& service, const NetworkUsers& users) {
   Json tasks = Json::array();
   const auto service_of = [](const NetworkUsers::User& user) -> const std::string& { return user.task->service_id(); };
-  for (const NetworkUsers::User& user : std::ranges::equal_range(users.users, service.id(), {}, service_of)) {
+  const std::span of_service{std::ranges::lower_bound(users.users, service.id(), {}, service_of),
+                             std::ranges::upper_bound(users.users, service.id(), {}, service_of)};
+  for (const NetworkUsers::User& user : of_service) {
     tasks.push_back(Json{{"Name", task_name(*user.task, user.service)},
                          {"EndpointID", user.task->id()},
                          {"EndpointIP", without_prefix_length(address_on(*user.task, network.id()))},
