@@ -117,7 +117,7 @@ Result<wire::ImageAdvice> SharedImages::locate(const std::string& node_id, const
   });
 }
 
-// The tracker forgets each source that the log shows as unreachable, so every pass of the loop leaves one fewer.
+// Skips sources that the log shows as unreachable. The loop ends because each repetition removes one from the tracker.
 wire::ImageAdvice SharedImages::advise(Gateway& gateway, const std::string& image, const std::string& node_id) {
   const auto now = std::chrono::steady_clock::now();
   for (std::string source;;) {

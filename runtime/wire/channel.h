@@ -34,7 +34,7 @@ std::vector<std::pair<std::string, int>> connection_arguments();
 // To be done to the context of every call.
 void say_versions(grpc::ClientContext& context);
 
-// True if the other end has ended the call with a refusal of its own, in which "this node" may mean that end.
+// True if the status is a refusal that the peer has sent, and not an error of the connection.
 inline bool is_refused_by_peer(const grpc::Status& status) { return !status.error_details().empty(); }
 
 // Why a call to `addr` ended. What did not come from the other end's own refusal is unavailable.

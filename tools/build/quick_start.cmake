@@ -24,5 +24,5 @@ function(skein_two_ways name quick shared)
 endfunction()
 skein_two_ways(grpc skein_grpc_archives skein::shared_grpc)
 skein_two_ways(protobuf skein_grpc_archives protobuf::libprotobuf)
-skein_two_ways(btree skein_grpc_archives absl_raw_logging_internal)  # for checks that the optimiser removes
+skein_two_ways(btree skein_grpc_archives absl_raw_logging_internal)  # only unoptimised builds call it
 skein_two_ways(curl skein_lazy_curl skein::shared_curl)

@@ -1,4 +1,4 @@
-// SlotPlanner: the plans of reconcile(), at a cost that depends only on the slots in which something is under way.
+// SlotPlanner: makes the same plans as reconcile(), but passes it only the slots in which something is under way.
 //
 // A slot is steady if a plan only counts it: its one task runs on a good node, or has completed its part of a job. Such
 // a slot is left out until one of its tasks or their nodes changes, or a roll-out is about to reach it.
@@ -25,7 +25,7 @@ class SlotPlanner {
   // When a task changes, remove its old state before that is freed, and add the new one.
   void add(const TaskWithSpec& entry);
   void remove(const Task& task);
-  // When a node joins, changes or leaves. A replicated service then compares each task's node once, in its next plan.
+  // When a node joins, changes or leaves. For a replicated service, the next plan() then scans all tasks once.
   void node_changed(const std::string& id);
 
   // Fills in the tasks, and the nodes for a global service. nullopt: this decision depends on all slots, so call
