@@ -15,7 +15,7 @@ void stamp_packed_task(FieldEditor& task, const RecordHead& head) {
 }  // namespace
 
 std::string_view PackedTaskEditor::make_status(TaskState state, std::string_view message, const RecordHead& head) {
-  FieldEditor status{"", status_buffer_};
+  FieldEditor status{status_buffer_};
   status.set_number(TaskStatus::kStateFieldNumber, state);
   status.set_number(TaskStatus::kAtNsFieldNumber, head.at_ns);
   status.set_text(TaskStatus::kMessageFieldNumber, message);
@@ -24,7 +24,7 @@ std::string_view PackedTaskEditor::make_status(TaskState state, std::string_view
 
 [[gnu::flatten]] std::string_view PackedTaskEditor::create(std::string_view id, const TaskStep::Created& created,
                                                            const RecordHead& head) {
-  FieldEditor task{"", task_buffer_};
+  FieldEditor task{task_buffer_};
   task.set_text(Task::kIdFieldNumber, id);
   task.set_number(Task::kRevisionFieldNumber, head.index);
   task.set_number(Task::kCreatedAtNsFieldNumber, head.at_ns);
