@@ -1,14 +1,17 @@
 #include "runtime/query/joins.h"
 
+#include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "events/domain/job_run.h"
 #include "events/domain/service.h"
+#include "events/domain/task_state.h"
 
 namespace skein {
 namespace {
 
-// Global services and jobs count the tasks that are to run, or to complete and have not yet.
+// Global jobs count the tasks that are to run, or to complete and have not yet.
 bool is_desired(const TaskProgress& task) {
   return task.desired == TASK_RUNNING || (task.desired == TASK_COMPLETE && task.state != TASK_COMPLETE);
 }
@@ -17,6 +20,26 @@ bool is_running(const View& view, const TaskProgress& task) {
   if (task.state != TASK_RUNNING) return false;
   const NodePtr node = view.node(task.node_id);
   return !node || node->status().state() != NodeStatus::DOWN;
+}
+
+// For the last task of a node that has no wanted one.
+bool leaves_a_gap(const View& view, const TaskProgress& task) {
+  if (task.desired == TASK_REMOVE || task.state == TASK_COMPLETE) return false;
+  const NodePtr node = view.node(task.node_id);
+  return node && node->status().state() != NodeStatus::DOWN && node->spec().availability() == NodeSpec::ACTIVE;
+}
+
+// The nodes on which a global service should run a task.
+std::uint64_t count_expected_nodes(const View& view, std::vector<TaskProgress> tasks) {
+  std::ranges::sort(tasks, {}, [](const TaskProgress& task) {
+    return std::tuple{task.node_id, !is_runnable_desired(task.desired), -task.updated_at_ns};
+  });
+  std::uint64_t nodes = 0;
+  for (std::size_t at = 0; at < tasks.size(); ++at) {
+    const bool is_first_of_node = at == 0 || tasks[at].node_id != tasks[at - 1].node_id;
+    if (is_first_of_node && (is_runnable_desired(tasks[at].desired) || leaves_a_gap(view, tasks[at]))) ++nodes;
+  }
+  return nodes;
 }
 
 std::uint64_t desired_of(const ServiceSpec& spec, std::uint64_t desired_tasks) {
@@ -49,7 +72,8 @@ ServiceCounts count_tasks(const View& view, const Service& service) {
   ServiceCounts counts;
   std::uint64_t desired_tasks = 0;
   bool needs_slots = false;  // a task was given up: it may have completed beside its replacement, or have none
-  for (const TaskProgress& task : view.progress_in_service(service.id())) {
+  std::vector<TaskProgress> tasks = view.progress_in_service(service.id());
+  for (const TaskProgress& task : tasks) {
     if (job && task.job_iteration != service.job_status().iteration()) continue;
     if (is_running(view, task)) ++counts.running;
     if (job && task.state == TASK_COMPLETE) ++counts.completed;
@@ -62,7 +86,8 @@ ServiceCounts count_tasks(const View& view, const Service& service) {
     counts.completed = slots.completed;
     desired_tasks += slots.failed;  // clients take desired plus completed for the size of a global job
   }
-  counts.desired = desired_of(service.spec(), desired_tasks);
+  counts.desired = service.spec().has_global() ? count_expected_nodes(view, std::move(tasks))
+                                               : desired_of(service.spec(), desired_tasks);
   return counts;
 }
 

@@ -12,7 +12,8 @@ struct ServiceCounts {
   std::uint64_t running = 0, desired = 0, completed = 0;
 };
 // Source: swarmkit manager/controlapi/service.go ListServiceStatuses. Jobs count their current iteration only. A task
-// on a node that is down does not count as running; Docker counts it and shows "4/3".
+// on a node that is down does not count as running; Docker counts it and shows "4/3". A node on which the task of a
+// global service has failed counts as desired; Docker leaves it out and shows "2/2" for three nodes.
 ServiceCounts count_tasks(const View& view, const Service& service);
 
 struct JoinedTask {
