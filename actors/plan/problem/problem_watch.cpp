@@ -34,11 +34,17 @@ void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {
     NodeAndReport& known = nodes_[change.id];
     if (was_down != is_down && marked_.size() < services_.size())
       for (const auto& [id, service] : services_) marked_.insert(id);  // their tasks may stay as they are
+    if (known.state && known.state->spec().availability() != (*node)->spec().availability()) mark_global_services();
     known.state = *node;
     book_.set(change.id, find_node_problems(**node, known.reported), now_ns);
   } else if (change.kind == Aggregate::service) {
     follow_service(change, now_ns);
   }
+}
+
+void ProblemWatch::mark_global_services() {
+  for (const auto& [id, service] : services_)
+    if (service.state->spec().has_global()) marked_.insert(id);
 }
 
 // Both delays are below the grace periods of service_problems.cpp: 30 s for missing tasks, 5 minutes for starting ones.

@@ -62,6 +62,7 @@ class ProblemWatch {
     NodePtr state;
     ProblemList reported;
   };
+  void mark_global_services();
   void follow_task(const TaskPtr& task, bool removed, std::int64_t now_ns);
   void follow_service(const Change& change, std::int64_t now_ns);
   void check_progress_at(const std::string& id, WatchedService& service, std::int64_t at_ns);

@@ -161,7 +161,7 @@ class ServiceCheck {
     if (runs == nullptr && coming == nullptr) {
       if (!ended_by_itself(newest)) return false;
       if (!may_restart(service_, slot, newest, now_ns_)) {
-        check_last_task(newest);
+        if (!is_omitted(slot.key)) check_last_task(newest);
         return false;
       }
     }
@@ -178,6 +178,13 @@ class ServiceCheck {
     if (coming != nullptr && runs == nullptr) check_predecessor(slot, *coming);
     if (coming != nullptr) check_start(slot, *coming, runs != nullptr);
     return is_failing || (has_streak && now_ns_ < streak->last_ns + kStreakGap_ns);
+  }
+
+  // A global service misses no task on a node that could not get one.
+  bool is_omitted(const SlotKey& slot) const {
+    if (!service_.spec().has_global()) return false;
+    const NodePtr node = node_of_(slot.node);
+    return node && (is_known_as_down(node) || node->spec().availability() != NodeSpec::ACTIVE);
   }
 
   // A task that waits for its node to return stays in the state running. False: that node is down.

@@ -302,6 +302,29 @@ TEST_F(ProblemWatchTest, ATaskOnANodeThatIsDownDoesNotRun) {
   EXPECT_THAT(present(), ElementsAre("node-down", "service-replicas")) << "its replacement is held back";
 }
 
+TEST_F(ProblemWatchTest, AGlobalServiceMissesATaskOnlyOnANodeThatCouldRunIt) {
+  const auto problems_with = [this](NodeStatus::State state, NodeSpec::Availability availability) {
+    event("node").mutable_node_status_changed()->mutable_status()->set_state(state);
+    event("node").mutable_node_spec_changed()->mutable_spec()->set_availability(availability);
+    commit();
+    pass(1);
+    return present();
+  };
+  event("node").mutable_node_joined();
+  ServiceSpec spec;
+  spec.mutable_global();
+  spec.mutable_task()->mutable_restart()->set_condition(RestartPolicy::NONE);
+  create(spec);
+  add_task();
+  assign("node");
+  observe(TASK_FAILED, "task: non-zero exit (3)");
+  EXPECT_THAT(problems_with(NodeStatus::READY, NodeSpec::ACTIVE), ElementsAre("service-given-up"));
+  EXPECT_THAT(problems_with(NodeStatus::READY, NodeSpec::DRAIN), IsEmpty());
+  EXPECT_THAT(problems_with(NodeStatus::READY, NodeSpec::ACTIVE), ElementsAre("service-given-up"));
+  EXPECT_THAT(problems_with(NodeStatus::READY, NodeSpec::PAUSE), IsEmpty());
+  EXPECT_THAT(problems_with(NodeStatus::DOWN, NodeSpec::ACTIVE), ElementsAre("node-down"));
+}
+
 TEST_F(ProblemWatchTest, AReplacementWithoutANodeIsAProblemSinceTheOldNodeWentDown) {
   event("node").mutable_node_joined();
   create();
