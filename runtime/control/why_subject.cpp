@@ -163,6 +163,7 @@ Result<WhySubject> task_subject(const View& view, const std::string& typed) {
   WhySubject subject = subject_for(view, Aggregate::task, task);
   subject.task = {*found, view.spec_of(task)};
   subject.is_on_lost_node = is_on_lost_node(view, task);
+  subject.is_delayed = task.desired() == TASK_READY && view.time().ns < task.start_not_before_ns();
   subject.name = task_name(task, subject.task.spec ? subject.task.spec->spec().name() : task.service_id());
   subject.known.push_back(task.spec_version());
   subject.related.insert(task.service_id());

@@ -37,6 +37,7 @@ struct WhySubject {
 
   KnownTask task = {};
   bool is_on_lost_node = false;  // that task
+  bool is_delayed = false;       // its restart delay has not passed
   NodePtr node = {};
   std::vector<ServiceStanding> services = {};  // itself, or those of the stack
   std::vector<std::string> users = {};         // the services that use a secret, config or network, by name

@@ -31,6 +31,7 @@ class TaskStory {
         task_{*subject.task.task},
         life_{life},
         is_on_lost_node_{subject.is_on_lost_node},
+        is_delayed_{subject.is_delayed},
         name_{facts_.name_of(known_)},
         node_{task_.node_id().empty() ? "" : facts_.name_of(Aggregate::node, task_.node_id())} {}
 
@@ -63,10 +64,16 @@ class TaskStory {
                              (plan::wanted(task_) || plan::ended_by_itself(task_)) &&
                              (!stopped_ || !ended_ || ended_->index() < stopped_->index());
     if (ended_first) return ended_sentence();
-    if (!plan::wanted(task_))
-      return fmt::format("{} {}{}{}", name_, plan::ended(task_) ? "was stopped" : "is being stopped", on_node(),
-                         because(stopped_));
+    if (!plan::wanted(task_)) {
+      const char* stopping = is_on_lost_node_ ? " is to be stopped" : " is being stopped";
+      return name_ + (plan::ended(task_) ? " was stopped" : stopping) + on_node() + because(stopped_);
+    }
     if (task_.status().state() == TASK_ORPHANED) return name_ + " was given up" + on_node() + because(ended_);
+    if (task_.status().state() >= TASK_ASSIGNED && is_delayed_) {
+      const std::string end = time_words(task_.start_not_before_ns());
+      return name_ + " waits" + on_node() + " until its restart delay ends at " + end + creation_words() +
+             lost_node_words();
+    }
     if (task_.status().state() >= TASK_ASSIGNED) {
       const std::string cause = because(created_);
       return name_ + (plan::running(task_) ? " runs" : " is starting") + on_node() + cause + waited() +
@@ -189,7 +196,7 @@ class TaskStory {
   const KnownTask& known_;
   const Task& task_;
   const WhyLife& life_;
-  const bool is_on_lost_node_;
+  const bool is_on_lost_node_, is_delayed_;
   const std::string name_, node_;
   RecordPtr created_, stopped_, ended_;
   KnownTask before_;  // the task that it replaces, when it was created

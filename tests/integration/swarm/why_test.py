@@ -6,7 +6,7 @@ import tempfile
 import unittest
 
 import shell_image
-from lab import Daemon, Lab, wait_until
+from lab import Daemon, Lab, binary, wait_until
 
 TIME = r"\d{4}-\d\d-\d\d \d\d:\d\d:\d\dZ"
 STACK = """
@@ -108,6 +108,21 @@ class WhyTest(unittest.TestCase):
         self.says('(exit code 137), after root ran "container kill" on it', "killed.1")
         self.says("because the task before it failed its health check on node1", "sick.1")
         node.docker("service", "rm", "sick", "killed")
+
+    def test_a_global_service_counts_a_failed_task_and_finds_that_of_a_removed_node(self) -> None:
+        node, worker = self.leader, self.lab.host("leaving").start()
+        worker.join(node, "worker")
+        worker.docker("load", "-i", binary("whoami.tar"))
+        node.create("each", "--mode", "global", "--restart-delay", "1h", "--stop-grace-period", "0s")
+        node.wait_running("each", 3)
+        worker.docker("kill", worker.docker("ps", "-q", "--filter", r"name=^each\.").strip())
+        self.says("each runs 2 of 3 tasks because", "each")
+        self.assertEqual(node.docker("service", "ls", "-f", "name=each", "--format", "{{.Replicas}}"), "2/3")
+        self.says("each.leaving waits on leaving until its restart delay ends at", "each.leaving")
+        node.docker("node", "rm", "--force", "leaving")
+        self.says("each runs 2 of 2 tasks, with the spec", "each")
+        self.says("because root removed", "each.leaving")
+        node.docker("service", "rm", "each")
 
     def test_a_new_content_of_a_secret_and_a_revert_are_named(self) -> None:
         node = self.leader

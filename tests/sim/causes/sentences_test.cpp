@@ -284,6 +284,44 @@ TEST_F(Sentences, AFailureOnAnOmittedNodeIsNoCauseOfAMissingTask) {
             "has no task because it is paused.");
 }
 
+TEST_F(Sentences, AGlobalServiceCountsANodeWhoseTaskWaitsForItsRestart) {
+  create("agent", 0, [](ServiceSpec& spec) {
+    spec.mutable_global();
+    spec.mutable_task()->mutable_restart()->set_delay_ns(3600 * kSecondNs);
+  });
+  const auto fail_on = [&](std::size_t host) {
+    cluster_.swarm.host(host).executor.exit(cluster_.log.view().tasks_on_node(cluster_.id(host)).at(0)->id(), 3);
+  };
+  fail_on(2);
+  EXPECT_THAT(say(control::SERVICES, "agent"), HasSubstr("agent runs 1 of 2 tasks because task agent.node2 failed"));
+  EXPECT_THAT(say("agent", 0), HasSubstr("agent.node2 waits on node2 until its restart delay ends at T; it was created "
+                                         "because the task before it failed"));
+  fail_on(1);
+  EXPECT_THAT(say(control::SERVICES, "agent"), HasSubstr("agent runs 0 of 2 tasks because task agent.node"));
+}
+
+TEST_F(Sentences, AGlobalServiceCountsANodeWithoutARestartWhileItMeetsTheConstraints) {
+  const auto move_to = [&](std::size_t host, const char* zone) {
+    const auto label = [&](NodeSpec& spec) { set_label(*spec.mutable_labels(), "zone", zone); };
+    cluster_.done("bob", cluster_.update_node(cluster_.id(host), label));
+  };
+  move_to(2, "a");
+  create("agent", 0, [](ServiceSpec& spec) {
+    in_zone(spec), spec.mutable_global();
+    spec.mutable_task()->mutable_restart()->set_condition(RestartPolicy::NONE);
+  });
+  cluster_.swarm.host(2).executor.exit(cluster_.newest("agent", 0)->id(), 3);
+  move_to(1, "a");
+  EXPECT_EQ(say(control::SERVICES, "agent"),
+            "agent runs 1 of 2 tasks because task agent.node2 failed on node2 at T (exit code 3), and was not "
+            "restarted.");
+  set(2, NodeSpec::DRAIN);
+  EXPECT_THAT(say(control::SERVICES, "agent"), HasSubstr("agent runs 1 of 1 tasks, with the spec"));
+  set(2, NodeSpec::ACTIVE);
+  move_to(2, "b");
+  EXPECT_THAT(say(control::SERVICES, "agent"), HasSubstr("agent runs 1 of 1 tasks, with the spec"));
+}
+
 TEST_F(Sentences, AGlobalServiceSaysThatItsUpdateWaits) {
   set(1, NodeSpec::DRAIN);
   create("agent", 0, [](ServiceSpec& spec) { spec.mutable_global(); });

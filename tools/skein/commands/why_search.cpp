@@ -44,15 +44,15 @@ std::string task_called(Session& session, const control::WhyRequest& request, st
   return newest ? newest->id() : "";
 }
 
-// The same for a service that was removed, at the moment before its removal.
-std::string former_task_called(Session& session, control::WhyRequest request, std::size_t dot) {
+// The same at the moment before the removal of its service, or of the node in its name.
+std::string former_task_called(Session& session, control::WhyRequest request, std::size_t dot, control::Kind removed) {
   const std::string name = request.typed();
-  request.set_kind(control::SERVICES);
-  request.set_typed(name.substr(0, dot));
-  const auto service = session.client->why(request);
-  if (!service || service->steps.empty()) return "";
+  request.set_kind(removed);
+  request.set_typed(removed == control::SERVICES ? name.substr(0, dot) : name.substr(dot + 1));
+  const auto owner = session.client->why(request);
+  if (!owner || owner->steps.empty() || owner->name != request.typed()) return "";
   request.set_typed(name);
-  request.mutable_at()->set_index(service->steps.back().record().index() - 1);
+  request.mutable_at()->set_index(owner->steps.back().record().index() - 1);
   return task_called(session, request, dot);
 }
 
@@ -97,7 +97,8 @@ Result<bool> find_in_lists(Session& session, control::WhyRequest& request, std::
   const std::size_t dot = request.typed().find('.');  // the name of a service has none
   if (dot == std::string::npos) return false;
   std::string task = task_called(session, request, dot);
-  if (task.empty()) task = former_task_called(session, request, dot);
+  for (const control::Kind removed : {control::SERVICES, control::NODES})
+    if (task.empty()) task = former_task_called(session, request, dot, removed);
   if (task.empty()) return false;
   request.set_kind(control::TASKS);
   request.set_typed(task);
