@@ -134,6 +134,19 @@ class SecretVersionsTest(unittest.TestCase):
         node.docker("secret", "rm", "by_id")
         self.assertEqual(node.skein("secret", "purge", whole[:12]), "by_id: all old versions were destroyed")
 
+    def test_a_purge_is_incomplete_while_a_manager_is_down(self):
+        leader, follower, absent = self.enterContext(Lab()).swarm(managers=3)
+        leader.docker("secret", "create", "leaked", "-", typed="one")
+        leader.skein("secret", "update", "leaked", "-", typed="two")
+        absent.kill()
+        wait_until(lambda: "Unreachable" in follower.nodes()[absent.name], "the manager is missed")
+        self.assertEqual(follower.skein("secret", "purge", "leaked", status=1),
+                         "leaked: all old versions were destroyed on the managers that can be reached")
+        self.assertIn("Incomplete: manager node3 cannot be reached", follower.stderr)
+        absent.start()
+        wait_until(lambda: "Reachable" in follower.nodes()[absent.name], "the manager is back")
+        self.assertEqual(follower.skein("secret", "purge", "leaked"), "leaked: no old versions are kept")
+
     def test_a_task_that_never_starts_keeps_no_secret(self):
         node = self.node
         node.docker("secret", "create", "unread", self.write("unread", "password"))

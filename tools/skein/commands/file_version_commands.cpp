@@ -258,6 +258,25 @@ int report_keys_in_certificates(Session& session, const FileInventory& inventory
   return code;
 }
 
+// The names of the managers that may still have what the others have destroyed.
+Result<std::vector<std::string>> unreachable_managers(Session& session) {
+  control::Question question;
+  question.set_kind(control::NODES);
+  const auto answer = session.ask(question);
+  if (!answer) return answer.refusal();
+  std::vector<std::string> names;
+  for (const Node& node : answer->nodes())
+    if (node.has_manager() && !node.manager().reachable()) names.push_back(object_name(node));
+  return names;
+}
+
+int report_unreachable(Session& session, const Result<std::vector<std::string>>& managers) {
+  if (!managers) return session.complain("cannot check that all managers are reachable: " + managers.refusal().text);
+  for (const std::string& name : *managers)
+    session.complain("Incomplete: manager " + name + " cannot be reached, and destroys its copies when it is back");
+  return managers->empty() ? kDone : kFailed;
+}
+
 // Fails if a version remains, so that a script does not take a leaked secret for destroyed.
 int purge_files(Session& session, const PurgeFlags& flags, bool secret) {
   if (flags.all == !flags.names.empty()) return session.misuse("give either names or --all");
@@ -265,6 +284,8 @@ int purge_files(Session& session, const PurgeFlags& flags, bool secret) {
   if (!inventory) return session.fail(inventory.refusal());
   const auto names = inventory->names(flags.names);
   if (!names) return session.complain(names.refusal().text);
+  const auto unreachable = unreachable_managers(session);
+  const char* where = unreachable && unreachable->empty() ? "" : " on the managers that can be reached";
   int code = kDone;
   for (const std::string& name : *names) {
     if (inventory->kept(name).empty()) {
@@ -278,7 +299,7 @@ int purge_files(Session& session, const PurgeFlags& flags, bool secret) {
     }
     const bool is_current = has_old_content_again(*inventory, name);
     if (outcome->warnings().empty() && !is_current) {
-      session.console.out << printable("{}: all old versions were destroyed\n", name);
+      session.console.out << printable("{}: all old versions were destroyed{}\n", name, where);
     } else if (is_current) {
       session.console.out << printable(
           "{}: the old versions{} were destroyed, but the current version has the content of one and keeps it\n", name,
@@ -288,6 +309,7 @@ int purge_files(Session& session, const PurgeFlags& flags, bool secret) {
     }
     for (const std::string& remains : outcome->warnings()) code = session.complain(remains);
   }
+  code = std::max(code, report_unreachable(session, unreachable));
   return secret ? std::max(code, report_keys_in_certificates(session, *inventory, flags, *names)) : code;
 }
 
