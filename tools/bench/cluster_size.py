@@ -1,104 +1,76 @@
 #!/usr/bin/env python3
-"""Three real managers with simulated workers, each of which has a real TLS session, and 100 tasks for each worker.
+"""How the cost of a cluster grows with its size: three managers, simulated workers, and 100 tasks for each worker.
 
-usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/cluster_size.py WORKERS...     (for example: 100 1000)
+usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/cluster_size.py WORKERS [MORE_WORKERS]     (for example: 100 1000)
 
-Each service has 50 tasks and an overlay network of its own. A step ends when the workers run the right tasks and the
-leader's API says so. With several sizes, it ends with the ratios of the managers' CPU times: as measured, and
-at equal speed, for which each is divided by the time of a reference loop during that step (cpu_speed.py).
+A step ends when the workers run the right tasks and the leader's API says so. With two sizes, there are as many small
+clusters as make up the large one, because one short step varies too much. All exist at once, and take each step in
+turn, with the large one in the middle. So both sizes do the same work, in the same minutes, beside the same idle ones.
+
+It ends with the ratios of the large leader's CPU time to the mean of the small ones: as measured, and at equal speed,
+for which each is divided by the time of a reference loop during that step (cpu_speed.py).
 A third ratio adds deferred work, such as moving the journal into LMDB: a long step contains most of its own, and a
 short one does not. It is the CPU time of the pause after the step, less that of the pause after idling.
-A size like 10x100 runs ten clusters at once and adds their CPU times. Together they have as many workers and tasks
-as one cluster of size 1000.
-Needs the target skein_simulated_workers, which shares the machine with the managers.
-SKEIN_TASKS_OF_A_WORKER sets another number of tasks. SKEIN_CPU_PERCENT lets the managers run for only that share of
-the time during the change of leader.
+SKEIN_CPU_PERCENT lets the managers run for only that share of the time during the change of leader.
 """
 import concurrent.futures
 import contextlib
-import itertools
-import json
+import dataclasses
 import multiprocessing
 import os
-import re
-import resource
 import signal
 import statistics
-import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Iterator
-from typing import Any
+from collections.abc import Iterator
+from multiprocessing.managers import SyncManager
 
 import cpu_speed
-from daemons import call, start_managers
+from daemons import start_managers
 import lab
+from simulated_cluster import STEP_SECONDS, Cluster, Workers, anonymous_mib, poll, raise_file_limit
 import takeover_times
 
-TASKS_OF_A_WORKER = int(os.environ.get("SKEIN_TASKS_OF_A_WORKER", "100"))
 CPU_PERCENT = int(os.environ.get("SKEIN_CPU_PERCENT", "0"))
-REPLICAS = 50
-STEP_SECONDS = 1800
+IDLE = "idle"
 IDLE_SECONDS = 10
-SETTLE_SECONDS = 32  # before a step: the last one's work ends, and actors release their tasks, at every size
+SETTLE_SECONDS = 32  # after a step: its work ends, and actors release their tasks, at every size
+MOST_SMALL_CLUSTERS = 10
 
 
-def spread_over_addresses(netns: str) -> None:
-    """A manager limits the handshakes of one address that are under way. Real workers have an address each."""
-    addresses = ["10.77.0.%d" % host for host in range(100, 132)]
-    subprocess.run(["ip", "-n", netns, "-batch", "-"], check=True, text=True,
-                   input="".join("address add %s/24 dev eth0\n" % each for each in addresses))
-    rule = "oif eth0 snat to numgen inc mod %d map { %s }" % (
-        len(addresses), ", ".join("%d: %s" % pair for pair in enumerate(addresses)))
-    subprocess.run(["nsenter", "--net=/run/netns/" + netns, "nft", "-f", "-"], check=True, text=True,
-                   input="table ip workers { chain out { type nat hook postrouting priority 100; %s; }; }\n" % rule)
+@dataclasses.dataclass
+class Cost:
+    """Of one step. CPU times are in seconds, and the leader's unless the name says otherwise."""
+    seconds: float
+    cpu: float
+    follower_cpu: float
+    reference_seconds: float
+    mib: float
+    bytes_to_a_worker: float
+    pause_cpu: float = 0
 
 
-class Workers:
-    def __init__(self, place: lab.Lab, leader: lab.Daemon) -> None:
-        self.netns = place.outside()
-        spread_over_addresses(self.netns)
-        token = leader.docker("swarm", "join-token", "-q", "worker")
-        self.process = subprocess.Popen(
-            ["nsenter", "--net=/run/netns/" + self.netns, lab.binary("../tools/load/skein_simulated_workers"),
-             leader.address + ":2377", token, "0"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
-        if not self.process.stdout or self.process.stdout.readline() != "ready\n":
-            raise RuntimeError("the workers have not started")
-
-    def ask(self, line: str = "count") -> list[int]:
-        assert self.process.stdin and self.process.stdout
-        print(line, file=self.process.stdin, flush=True)
-        if not (answer := self.process.stdout.readline()):
-            raise RuntimeError("the workers have ended")
-        return [int(word) for word in answer.split()]
-
-    def bytes_received(self) -> int:
-        link = json.loads(subprocess.check_output(["ip", "-n", self.netns, "-s", "-j", "link", "show", "eth0"]))
-        return int(link[0]["stats64"]["rx"]["bytes"])
-
-    def close(self) -> None:
-        self.process.communicate(timeout=60)
+Costs = dict[str, Cost]  # by step
 
 
-def spec(number: int, force: int) -> dict[str, Any]:
-    return {"Name": "s%d" % number, "Mode": {"Replicated": {"Replicas": REPLICAS}},
-            "TaskTemplate": {"ContainerSpec": {"Image": "skein/whoami:1"}, "ForceUpdate": force,
-                             "Networks": [{"Target": "n%d" % number}]},
-            "UpdateConfig": {"Parallelism": 10, "Monitor": 1000000}}
+class Turns:
+    """Lets the processes of the clusters act one after another, in the order of their numbers."""
 
+    def __init__(self, shared: SyncManager, count: int) -> None:
+        self.may_act = [shared.Semaphore(int(number == 0)) for number in range(count)]
+        self.failed = shared.Event()
 
-def anonymous_mib(daemon: lab.Daemon) -> int:
-    with open("/proc/%d/status" % daemon.process.pid, encoding="ascii") as status:
-        return next(int(line.split()[1]) for line in status if line.startswith("RssAnon:")) // 1024
-
-
-def poll(condition: Callable[[], object]) -> None:
-    began = time.monotonic()
-    while not condition():
-        if time.monotonic() - began > STEP_SECONDS:
-            raise TimeoutError("a step has not ended within %d s" % STEP_SECONDS)
-        time.sleep(max(0.02, 0.02 * (time.monotonic() - began)))
+    @contextlib.contextmanager
+    def of(self, number: int) -> Iterator[None]:
+        for _ in range(STEP_SECONDS * len(self.may_act)):
+            if self.failed.is_set():
+                break
+            if self.may_act[number].acquire(timeout=1):
+                yield
+                self.may_act[(number + 1) % len(self.may_act)].release()
+                return
+        raise RuntimeError("another cluster has not ended its step")
 
 
 @contextlib.contextmanager
@@ -121,144 +93,156 @@ def limited_cpu(pid: int) -> Iterator[None]:
         thread.join()
 
 
-class Cluster:
-    def __init__(self, managers: list[lab.Daemon], workers: Workers, size: int) -> None:
-        self.managers, self.leader, self.workers, self.size = managers, managers[0], workers, size
-        self.tasks = size * TASKS_OF_A_WORKER
-        self.costs: dict[str, float] = {}  # CPU time by step; the leader's, unless it names a follower
-        self.last_step: tuple[str, float] | None = None  # its name, and the leader's total CPU time at its end
-        self.pause_costs: dict[str, float] = {}  # by the step before the pause
-        self.wait_for_others: Callable[[], object] = lambda: None
+class Steps:
+    def __init__(self, cluster: Cluster, turns: Turns, number: int) -> None:
+        self.cluster, self.turns, self.number = cluster, turns, number
+        self.costs: Costs = {}
 
-    def settle(self) -> None:
-        """Pauses between two steps, and notes the leader's CPU time since the end of the first."""
-        self.wait_for_others()
+    @contextlib.contextmanager
+    def measured(self, name: str) -> Iterator[None]:
+        cluster = self.cluster
+        before = {each: takeover_times.cpu(each.process) for each in cluster.managers}
+        received, began = cluster.workers.bytes_received(), time.monotonic()
+        with cpu_speed.sampled() as samples:
+            yield
+        seconds = time.monotonic() - began
+        used = {each: takeover_times.cpu(each.process) - before[each] for each in cluster.managers}
+        self.costs[name] = Cost(
+            seconds=seconds, cpu=used.pop(cluster.leader), follower_cpu=statistics.mean(used.values()),
+            reference_seconds=statistics.harmonic_mean(samples),  # the work of a period is proportional to its speed
+            mib=anonymous_mib(cluster.leader),
+            bytes_to_a_worker=(cluster.workers.bytes_received() - received) / cluster.size)
+
+    def pause_after(self, name: str) -> None:
+        before = takeover_times.cpu(self.cluster.leader.process)
         time.sleep(SETTLE_SECONDS)
-        if self.last_step:
-            name, cpu = self.last_step
-            self.pause_costs[name] = takeover_times.cpu(self.leader.process) - cpu
-
-    def add_deferred_work(self) -> None:
-        self.settle()
-        idle = self.pause_costs.pop("idle")
-        for name, seconds in self.pause_costs.items():
-            self.costs[name + ", with deferred work"] = self.costs[name] + seconds - idle
-            print("%5d workers, after %-26s leader: %5.2f s of CPU more than the %.2f s after idling" % (
-                self.size, name + ":", seconds - idle, idle), flush=True)
+        self.costs[name].pause_cpu = takeover_times.cpu(self.cluster.leader.process) - before
 
     @contextlib.contextmanager
     def step(self, name: str) -> Iterator[None]:
-        self.settle()
-        cpu = {each: takeover_times.cpu(each.process) for each in self.managers}
-        received, began = self.workers.bytes_received(), time.monotonic()
-        with cpu_speed.sampled() as samples:
+        with self.turns.of(self.number), self.measured(name):
             yield
-        reference = statistics.harmonic_mean(samples)  # the work of a period is proportional to its speed
-        seconds, used = time.monotonic() - began, takeover_times.cpu(self.leader.process) - cpu[self.leader]
-        self.costs[name] = used
-        self.last_step = name, cpu[self.leader] + used
-        self.costs[name + ", at equal speed"] = used / reference
-        follower = next(each for each in self.managers if each is not self.leader)
-        self.costs[name + ", a follower"] = takeover_times.cpu(follower.process) - cpu[follower]
-        print("%5d workers, %-26s %7.2f s; leader: %6.2f s of CPU, %5d MiB; %6.0f kB to each worker; loop: %3.0f us" % (
-            self.size, name + ":", seconds, used, anonymous_mib(self.leader),
-            (self.workers.bytes_received() - received) / self.size / 1000, reference * 1e6), flush=True)
+        self.pause_after(name)
 
-    def for_each_service(self, work: Callable[[int], None]) -> None:
-        with concurrent.futures.ThreadPoolExecutor(8) as pool:
-            list(pool.map(work, range(self.tasks // REPLICAS)))
+    def wait_for_others(self) -> None:
+        """Until all have ended the pause after their last step."""
+        for _ in range(2):
+            with self.turns.of(self.number):
+                pass
 
-    def wait_until_running(self, expected: list[int]) -> None:
-        def is_logged() -> bool:
-            services = call(self.leader, "GET", "/services?status=1")
-            return all(each["ServiceStatus"]["RunningTasks"] == REPLICAS for each in services)
-        poll(lambda: self.workers.ask()[:2] == expected and is_logged())
-
-    def ready_nodes(self) -> int:
-        return sum(node["Status"]["State"] == "ready" for node in call(self.leader, "GET", "/nodes"))
-
-    def create(self, number: int) -> None:
-        call(self.leader, "POST", "/networks/create", {"Name": "n%d" % number, "Driver": "overlay"})
-        call(self.leader, "POST", "/services/create", spec(number, 0))
-
-    def update(self, number: int) -> None:
-        version = call(self.leader, "GET", "/services/s%d" % number)["Version"]["Index"]
-        call(self.leader, "POST", "/services/s%d/update?version=%d" % (number, version), spec(number, 1))
-
-    def measure(self) -> None:
-        with self.step("join"):
-            self.workers.ask("join %d" % self.size)
-            poll(lambda: self.workers.ask()[2] >= self.size)
-            poll(lambda: self.ready_nodes() == self.size + len(self.managers))
-        with self.step("idle"):
-            time.sleep(IDLE_SECONDS)
-        with self.step("place all tasks"):
-            self.for_each_service(self.create)
-            self.wait_until_running([self.tasks, 0])
-        with self.step("update all tasks"):
-            self.for_each_service(self.update)
-            self.wait_until_running([0, self.tasks])
-        with self.step("replace a tenth of them"):
-            self.workers.ask("replace %d" % (self.size // 10))
-            self.wait_until_running([0, self.tasks])
-        sessions = self.workers.ask()[2]
+    def change_the_leader(self) -> None:
+        cluster = self.cluster
+        sessions = cluster.workers.ask()[2]
         with self.step("kill the leader"), contextlib.ExitStack() as limits:
-            self.managers.remove(self.leader)
-            for each in self.managers if CPU_PERCENT else []:
+            cluster.managers.remove(cluster.leader)
+            for each in cluster.managers if CPU_PERCENT else []:
                 limits.enter_context(limited_cpu(each.process.pid))
-            self.leader.kill()
-            takeover_times.write(self.managers[0])
-            self.leader = takeover_times.leader_of(self.managers)
-            poll(lambda: self.workers.ask()[2] >= sessions + self.size)
-            self.wait_until_running([0, self.tasks])
-        terms = sum(each.log().count("leader: term started") for each in self.managers)
-        down = sum(each.log().count("status=down") for each in self.managers)
-        ended = sum(each.log().count("nodes: session ended") for each in self.managers)
-        print("terms since: %d; nodes counted as down, the killed one included: %d; sessions that ended: %d" % (
-            terms, down, ended))
+            cluster.leader.kill()
+            takeover_times.write(cluster.managers[0])
+            cluster.leader = takeover_times.leader_of(cluster.managers)
+            poll(lambda: cluster.workers.ask()[2] >= sessions + cluster.size)
+            cluster.wait_until_running([0, cluster.tasks])
+        counts = [sum(each.log().count(text) for each in cluster.managers)
+                  for text in ("leader: term started", "status=down", "nodes: session ended")]
+        print("%5d workers, terms since: %d; nodes counted as down, the killed one included: %d; "
+              "sessions that ended: %d" % (cluster.size, *counts), flush=True)
+
+    def take_all(self) -> Costs:
+        cluster = self.cluster
+        self.wait_for_others()
+        with self.step("join"):
+            cluster.workers.ask("join %d" % cluster.size)
+            poll(lambda: cluster.workers.ask()[2] >= cluster.size)
+            poll(lambda: cluster.ready_nodes() == cluster.size + len(cluster.managers))
+        self.wait_for_others()
+        with self.measured(IDLE):
+            time.sleep(IDLE_SECONDS)
+        self.pause_after(IDLE)
+        with self.step("place all tasks"):
+            cluster.for_each_service(cluster.create)
+            cluster.wait_until_running([cluster.tasks, 0])
+        with self.step("update all tasks"):
+            cluster.for_each_service(cluster.update)
+            cluster.wait_until_running([0, cluster.tasks])
+        with self.step("replace a tenth of the workers"):
+            cluster.workers.ask("replace %d" % (cluster.size // 10))
+            cluster.wait_until_running([0, cluster.tasks])
+        self.change_the_leader()
+        self.wait_for_others()
+        return self.costs
 
 
-def measure(size: int, barrier: threading.Barrier) -> dict[str, float]:
+def measure(size: int, turns: Turns, number: int) -> Costs:
     with lab.Lab() as place:
-        managers = start_managers(place, "skeind", 3)
-        for each in managers:
-            managers[0].docker("node", "update", "--availability", "drain", each.name)
+        with turns.of(number):
+            managers = start_managers(place, "skeind", 3)
+            for each in managers:
+                managers[0].docker("node", "update", "--availability", "drain", each.name)
         with contextlib.closing(Workers(place, managers[0])) as workers:
-            cluster = Cluster(managers, workers, size)
-            cluster.wait_for_others = barrier.wait
-            cluster.measure()
-            cluster.add_deferred_work()
-            barrier.wait()
-            return cluster.costs
+            return Steps(Cluster(managers, workers, size), turns, number).take_all()
 
 
-def measure_at_once(size: str) -> dict[str, float]:
-    count, _, workers = size.rpartition("x")
-    clusters = int(count or 1)
-    with multiprocessing.Manager() as shared, concurrent.futures.ProcessPoolExecutor(clusters) as pool:
-        barrier = shared.Barrier(clusters)  # type: ignore[attr-defined]  # missing in mypy's stubs
-        runs = [pool.submit(measure, int(workers), barrier) for _ in range(clusters)]
+def measure_in_turns(sizes: list[int]) -> list[Costs]:
+    with multiprocessing.Manager() as shared, concurrent.futures.ProcessPoolExecutor(len(sizes)) as pool:
+        turns = Turns(shared, len(sizes))
+        runs = [pool.submit(measure, size, turns, number) for number, size in enumerate(sizes)]
         try:
-            results = [run.result() for run in concurrent.futures.as_completed(runs)]
+            for run in concurrent.futures.as_completed(runs):
+                run.result()
         finally:
-            barrier.abort()
-    return {step: sum(each[step] for each in results) for step in results[0]}
+            turns.failed.set()
+        return [run.result() for run in runs]
 
 
-def raise_file_limit() -> None:
-    most_files = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-    resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
+def mean_of(clusters: list[Costs]) -> Costs:
+    def mean(step: str) -> Cost:
+        rows = [dataclasses.astuple(each[step]) for each in clusters]
+        return Cost(*[statistics.fmean(column) for column in zip(*rows, strict=True)])
+
+    return {step: mean(step) for step in clusters[0]}
 
 
-def compare(sizes: list[str]) -> None:
-    for (few, small), (many, large) in itertools.pairwise([(size, measure_at_once(size)) for size in sizes]):
-        for step, seconds in large.items():
-            print("%s to %s workers, %-45s %5.2f times the CPU" % (
-                few, many, step + ":", seconds / max(small[step], 0.01)))
+def print_costs(size: int, costs: Costs) -> None:
+    for step, cost in costs.items():
+        print("%5d workers, %-31s %6.2f s; leader: %5.2f s of CPU, %5.2f s in the pause, %4.0f MiB; "
+              "%5.0f kB to each worker; loop: %3.0f us" % (
+                  size, step + ":", cost.seconds, cost.cpu, cost.pause_cpu, cost.mib, cost.bytes_to_a_worker / 1000,
+                  cost.reference_seconds * 1e6))
+
+
+def print_ratios(small: Costs, large: Costs) -> None:
+    def figures(costs: Costs, step: str) -> list[float]:
+        cost = costs[step]
+        return [cost.seconds, cost.cpu, cost.cpu / cost.reference_seconds,
+                cost.cpu + cost.pause_cpu - costs[IDLE].pause_cpu, cost.follower_cpu]
+
+    print("%-31s %6s %6s %15s %19s %11s" % ("ratios", "time", "CPU", "at equal speed", "with deferred work",
+                                            "a follower"))
+    for step in large:
+        ratios = [many / max(few, 0.01) for few, many in zip(figures(small, step), figures(large, step), strict=True)]
+        print("%-31s" % step, "%6.1f %6.1f %15.1f %19.1f %11.1f" % tuple(ratios))
+
+
+def compare(few: int, many: int) -> None:
+    count = min(max(many // few, 1), MOST_SMALL_CLUSTERS)
+    middle = count // 2
+    clusters = measure_in_turns([few] * middle + [many] + [few] * (count - middle))
+    large = clusters.pop(middle)
+    print_costs(few, mean_of(clusters))
+    print_costs(many, large)
+    print_ratios(mean_of(clusters), large)
+
+
+def main(words: list[str]) -> None:
+    if len(words) not in (1, 2) or not all(word.isdecimal() and int(word) > 0 for word in words):
+        sys.exit(__doc__)
+    raise_file_limit()
+    sizes = sorted(map(int, words))
+    if len(sizes) == 2:
+        compare(*sizes)
+    else:
+        print_costs(sizes[0], measure_in_turns(sizes)[0])
 
 
 if __name__ == "__main__":
-    if not sys.argv[1:] or not all(re.fullmatch(r"([1-9]\d*x)?\d+", word) for word in sys.argv[1:]):
-        sys.exit(__doc__)
-    raise_file_limit()
-    compare(sys.argv[1:])
+    main(sys.argv[1:])

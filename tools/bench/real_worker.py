@@ -3,8 +3,8 @@
 
 usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/real_worker.py [--workers N] [--local N] [--publish] SERVICES...
 
-The services are those of cluster_size.py: each has 50 tasks and an overlay network. With --publish, each also has a
-published port. One of the workers is real; with 50 workers, it has one task of each service. With --local, only that
+The services are those of simulated_cluster.py: each has 50 tasks and an overlay network. With --publish, each also has
+a published port. One of the workers is real; with 50 workers, it has one task of each service. With --local, only that
 many services have tasks there. CPU time is that of its daemon and its network proxy. Needs the target
 skein_simulated_workers. Each simulated worker is told all tasks with a port, so use few of them with many services.
 """
@@ -17,10 +17,10 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-import cluster_size
-from cluster_size import REPLICAS, Workers
 from daemons import call
 import lab
+import simulated_cluster
+from simulated_cluster import REPLICAS, Workers
 
 SETTLE_SECONDS = 3
 IDLE_SECONDS = 60 - SETTLE_SECONDS  # includes two periodic sweeps of the mesh
@@ -49,12 +49,12 @@ class Bench:
         work()
         took = time.monotonic() - began
         time.sleep(SETTLE_SECONDS)
-        used, mib = cpu_seconds(self.worker) - cpu, cluster_size.anonymous_mib(self.worker)
+        used, mib = cpu_seconds(self.worker) - cpu, simulated_cluster.anonymous_mib(self.worker)
         print("%4d services, %-30s %7.2f s; CPU %6.2f s; %4d MiB" % (self.services, what + ":", took, used, mib),
               flush=True)
 
     def spec(self, number: int, force: int = 0) -> dict[str, Any]:
-        spec = cluster_size.spec(number, force)
+        spec = simulated_cluster.spec(number, force)
         spec["EndpointSpec"] = {"Ports": [{"TargetPort": 80}] * self.options.publish}
         if self.options.local is not None and number >= self.options.local:
             spec["TaskTemplate"]["Placement"] = self.elsewhere
@@ -62,7 +62,7 @@ class Bench:
 
     def wait_for_services(self, count: int, condition: Callable[[dict[str, Any]], object]) -> None:
         path = "/services?status=1"
-        cluster_size.poll(lambda: len(list(filter(condition, call(self.manager, "GET", path)))) == count)
+        simulated_cluster.poll(lambda: len(list(filter(condition, call(self.manager, "GET", path)))) == count)
 
     def place(self) -> None:
         for number in range(self.services):
@@ -104,7 +104,7 @@ def main(services: int, options: argparse.Namespace) -> None:
         manager.docker("node", "update", "--availability", "drain", manager.name)
         with contextlib.closing(Workers(place, manager)) as simulated:
             simulated.ask("join %d" % (options.workers - 1))
-            cluster_size.poll(lambda: simulated.ask()[2] >= options.workers - 1)
+            simulated_cluster.poll(lambda: simulated.ask()[2] >= options.workers - 1)
             Bench(manager, worker, services, options).run()
 
 
@@ -115,6 +115,6 @@ if __name__ == "__main__":
     parser.add_argument("--publish", action="store_true")
     parser.add_argument("services", type=int, nargs="+")
     arguments = parser.parse_args()
-    cluster_size.raise_file_limit()
+    simulated_cluster.raise_file_limit()
     for size in arguments.services:
         main(size, arguments)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Everyday commands on one manager with the simulated workers, services and networks of cluster_size.py.
+"""Everyday commands on one manager with the simulated workers, services and networks of simulated_cluster.py.
 
 usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/size_commands.py WORKERS...     (for example: 100 1000)
 
@@ -12,9 +12,9 @@ import time
 import timeit
 from functools import partial
 
-from cluster_size import Cluster, Workers, poll, raise_file_limit
 from daemons import report
 import lab
+from simulated_cluster import Cluster, Workers, poll, raise_file_limit
 
 SETTLE_SECONDS = 7  # before a step, so that the last one's work ends
 METRICS = "127.0.0.1:9323"
