@@ -26,7 +26,7 @@ class FieldEditor {
         buffer_{buffer},
         out_{buffer.data()},
         out_end_{out_ + buffer.size()} {}
-  // Begins with an empty message. Its address is not null, of which GCC would warn at memcpy.
+  // Begins with an empty message. With a null address, GCC would warn at memcpy.
   explicit FieldEditor(std::string& buffer) : FieldEditor{"", buffer} {}
 
   bool has(int field) { return skip_before(field) == field; }
