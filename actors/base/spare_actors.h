@@ -22,7 +22,8 @@ struct PooledActor {
 template <class State>
 class SpareActors {
  public:
-  static constexpr std::size_t kSparesMax = 1000;
+  // Enough for the tasks of a hundred nodes that fail together. Each actor that ends also wakes CAF's clock thread.
+  static constexpr std::size_t kSparesMax = 16'384;
 
   explicit SpareActors(AggregateArgs args) : args_{std::move(args)} {}
 
