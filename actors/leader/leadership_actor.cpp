@@ -10,6 +10,7 @@
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/command_ledger.h"
 #include "actors/base/crash_loudly.h"
+#include "actors/base/each_record.h"
 #include "actors/base/origin.h"
 #include "actors/leader/leader_actors.h"
 
@@ -89,10 +90,10 @@ void record_digest(LeadershipSelf self, const std::pair<LogIndex, std::string>& 
 void follow(LeadershipSelf self, const Folded& folded) {
   LeadershipState& state = self->state;
   if (!state.group) return;
-  for (const FoldedRecordPtr& record : *folded.records) {
-    state.ledger.follow(*record);
-    state.group->follow(*record);
-  }
+  each_record(*folded.records, [&](const FoldedRecord& record) {
+    state.ledger.follow(record);
+    state.group->follow(record);
+  });
   state.group->tell(folded.records);
   for (std::size_t i = 0; i < folded.results.size(); ++i) {
     const Proposer& proposer = folded.proposers[i];

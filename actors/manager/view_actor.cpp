@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <array>
 #include <caf/actor_system.hpp>
 #include <caf/send.hpp>
 #include <caf/stateful_actor.hpp>
@@ -11,6 +12,7 @@
 #include <iterator>
 #include <map>
 #include <optional>
+#include <span>
 
 #include "actors/base/crash_loudly.h"
 #include "actors/manager/fold_record.h"
@@ -27,6 +29,7 @@ namespace skein {
 namespace {
 
 constexpr std::uint64_t kSnapshotEveryDefault = 10'000;
+constexpr std::size_t kRecordsPrefetched = 16;
 constexpr std::chrono::seconds kPayloadSweepDelay{1};  // the first commands of a new leader go first
 
 struct ViewState {
@@ -224,11 +227,22 @@ void tell_caught_up(ViewSelf self) {
   if (args.on_state) args.on_state(*args.view);
 }
 
+void prefetch_tasks(const View& view, std::span<const CommittedRecord> next) {
+  std::array<std::string_view, kRecordsPrefetched> ids;
+  std::size_t count = 0;
+  for (const CommittedRecord& committed : next.first(std::min(next.size(), ids.size())))
+    if (const auto& events = committed.record->events(); !events.empty()) ids[count++] = events[0].id();
+  view.prefetch_tasks(std::span{ids}.first(count));
+}
+
 void on_committed(ViewSelf self, const Committed& batch) {
   ViewState& state = self->state;
   FoldedBatch out;
   bool cluster_changed = false;
-  for (const CommittedRecord& committed : *batch.records) {
+  const std::span<const CommittedRecord> records{*batch.records};
+  for (std::size_t at = 0; at < records.size(); ++at) {
+    if (at % kRecordsPrefetched == 0) prefetch_tasks(*state.args.view, records.subspan(at));
+    const CommittedRecord& committed = records[at];
     FoldedRecordPtr folded = fold_record(*state.args.view, committed.record);
     if (!note_digest(self, *committed.record, out)) return;
     erase_payloads(self, *committed.record);

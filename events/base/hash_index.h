@@ -12,6 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "events/base/prefetch.h"
+
 namespace skein {
 
 template <class Value>
@@ -24,6 +26,11 @@ class HashIndex {
     for (std::size_t at = hash & mask_; slots_[at].hash != 0; at = (at + 1) & mask_)
       if (slots_[at].hash == (hash | kUsed) && same(slots_[at].value)) return &slots_[at].value;
     return nullptr;
+  }
+
+  // Begins to load the slot at which find() will start.
+  void prefetch(std::uint32_t hash) const {
+    if (!slots_.empty()) prefetch_line(&slots_[hash & mask_]);
   }
 
   // REQUIRES: value is not a member.

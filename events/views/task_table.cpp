@@ -8,6 +8,7 @@
 
 #include "events/base/check.h"
 #include "events/base/id_map.h"
+#include "events/base/prefetch.h"
 #include "events/views/aggregates.h"
 #include "events/views/copy_on_write.h"
 #include "events/views/id_hash.h"
@@ -28,6 +29,36 @@ bool is_settled(const Task& task) {
 }
 
 }  // namespace
+
+void TaskTable::prefetch(std::span<const std::string_view> ids) const {
+  ids = ids.first(std::min(ids.size(), kPrefetched));
+  for (const std::string_view id : ids) by_id_.prefetch(hash_of_id(id));
+  std::array<Number, kPrefetched> tasks{};
+  std::size_t found = 0;
+  for (const std::string_view id : ids)
+    if (const Number task = by_id_.find(hash_of_id(id), [](Number) { return true; }); task != kNone)
+      tasks[found++] = task;
+  prefetch(std::span<const Number>{tasks}.first(found));
+}
+
+void TaskTable::prefetch(std::span<const Number> tasks) const {
+  for (const Number task : tasks) prefetch_object(cell(task));
+  for (const Number task : tasks) {
+    const Cell& c = cell(task);
+    c.live ? prefetch_object(*c.live) : prefetch_bytes(c.packed.get(), c.packed_size);
+  }
+  for (const Number task : tasks) {
+    if (!cell(task).live) continue;
+    const Task& live = cell(task).live->task;
+    prefetch_object(live.status());
+    for (const std::string* text : {&live.id(), &live.service_id(), &live.node_id()}) prefetch_line(text);
+  }
+  for (const Number task : tasks) {
+    if (!cell(task).live) continue;
+    const Task& live = cell(task).live->task;
+    for (const std::string* text : {&live.id(), &live.service_id(), &live.node_id()}) prefetch_line(text->data());
+  }
+}
 
 TaskTable::Number TaskTable::find(std::string_view id) const {
   return by_id_.find(hash_of_id(id), [&](Number n) { return this->id(n) == id; });
@@ -276,10 +307,10 @@ std::vector<TaskProgress> TaskTable::progress_in_service(std::string_view servic
 std::vector<TaskProgress> TaskTable::progress(std::span<const Number> members) const {
   std::vector<TaskProgress> out;
   out.reserve(members.size());
-  for (const Number task : members) {
+  each_of(members, [&](Number task) {
     const Cell& c = cell(task);
     out.push_back(c.live ? progress_of(c.live->task) : progress_of(bytes_of(c)));
-  }
+  });
   return out;
 }
 

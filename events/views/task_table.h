@@ -11,6 +11,7 @@
 //
 // Cost: look-up, add, change and remove O(1); searches by a prefix and all() are linear.
 #pragma once
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <memory>
@@ -33,8 +34,20 @@ class TaskTable {
   using Number = std::uint32_t;
   static constexpr Number kNone = NumberIndex::kNone;
   static constexpr std::size_t kDirtyLimit = 16'384;
+  static constexpr std::size_t kPrefetched = 32;
 
   Number find(std::string_view id) const;
+  // Begins to load up to kPrefetched tasks into the processor's cache. Reading a task takes several dependent loads,
+  // which all miss in a large table; here those of different tasks overlap. Unknown ids are ignored.
+  void prefetch(std::span<const std::string_view> ids) const;
+  // Calls `visit` with each of them, and prefetches likewise.
+  template <class Visit>
+  void each_of(std::span<const Number> tasks, Visit visit) const {
+    for (std::size_t at = 0; at < tasks.size(); ++at) {
+      if (at % kPrefetched == 0) prefetch(tasks.subspan(at, std::min(kPrefetched, tasks.size() - at)));
+      visit(tasks[at]);
+    }
+  }
   std::size_t size() const { return by_id_.size(); }
   void reserve(std::size_t tasks) { by_id_.reserve(tasks); }
 
@@ -109,6 +122,7 @@ class TaskTable {
 
   Cell& cell(Number task) { return (*chunks_[task / kChunk])[task % kChunk]; }
   const Cell& cell(Number task) const { return (*chunks_[task / kChunk])[task % kChunk]; }
+  void prefetch(std::span<const Number> tasks) const;
   Number take_cell();
   void file(Number task, const PackedTaskKeys& keys);
   static std::string_view bytes_of(const Cell& cell) { return {cell.packed.get(), cell.packed_size}; }

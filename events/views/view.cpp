@@ -12,7 +12,7 @@ namespace {
 std::vector<TaskPtr> read(const TaskTable& table, const std::vector<TaskTable::Number>& numbers) {
   std::vector<TaskPtr> out;
   out.reserve(numbers.size());
-  for (const TaskTable::Number number : numbers) out.push_back(table.get(number));
+  table.each_of(numbers, [&](TaskTable::Number number) { out.push_back(table.get(number)); });
   return out;
 }
 
@@ -139,6 +139,7 @@ std::size_t View::task_count() const { return state_->tasks.size(); }
 
 std::size_t View::snapshot_items() const { return task_count() + state_->commands.all().size(); }
 
+void View::prefetch_tasks(std::span<const std::string_view> ids) const { state_->tasks.prefetch(ids); }
 std::vector<TaskPtr> View::tasks_of_service(std::string_view service_id) const {
   return read(state_->tasks, state_->tasks.of_service(service_id));
 }

@@ -83,6 +83,8 @@ class View {
   // The same, for a caller that needs no changes.
   void advance(const Record& record);
   void advance(const TaskSteps& records);
+  // A hint that records about these tasks come next (TaskTable::prefetch). Other ids are ignored.
+  void prefetch_tasks(std::span<const std::string_view> ids) const;
 
   LogIndex index() const;
   Term term() const;

@@ -48,20 +48,31 @@ void write_task(const TaskTable& tasks, TaskTable::Number task, StateDelta& out)
   out.add_task_sizes(static_cast<std::uint32_t>(out.tasks().size() - before));
 }
 
+void write_changed_tasks(const TaskTable& tasks, const ChangedIds::Ids& changed, StateDelta& out) {
+  const std::vector<std::string_view> ids{changed.begin(), changed.end()};
+  for (std::size_t at = 0; at < ids.size(); ++at) {
+    if (at % TaskTable::kPrefetched == 0) tasks.prefetch(std::span{ids}.subspan(at));
+    if (const TaskTable::Number task = tasks.find(ids[at]); task != TaskTable::kNone)
+      write_task(tasks, task, out);
+    else
+      out.add_removed(std::string{ids[at]});
+  }
+}
+
 // Tasks are most of a whole state, so they are copied only once. The order by service keeps equal values together.
 std::string with_all_tasks(StateDelta& head, std::string_view states, const TaskTable& table) {
   const std::vector<TaskTable::Number> tasks = table.all_by_service();
   std::size_t task_bytes = 0;
-  for (const TaskTable::Number task : tasks) {
+  table.each_of(tasks, [&](TaskTable::Number task) {
     const std::size_t size = table.size_of(task);
     head.add_task_sizes(static_cast<std::uint32_t>(size));
     task_bytes += size;
-  }
+  });
   std::string out = head.SerializeAsString();
   out += states;
   append_field_head(StateDelta::kTasksFieldNumber, task_bytes, out);
   out.reserve(out.size() + task_bytes);
-  for (const TaskTable::Number task : tasks) table.append_bytes(task, out);
+  table.each_of(tasks, [&](TaskTable::Number task) { table.append_bytes(task, out); });
   return out;
 }
 
@@ -207,12 +218,7 @@ std::string View::changes_of(const ChangedIds& changed) const {
     for (const SpecPtr& spec : tables.specs.of_service(id)) append_field(StateDelta::kSpecsFieldNumber, *spec, states);
   for (const std::string& id : changed.of(Aggregate::service))
     if (const ServiceImages* images = tables.images.find(id)) *out.add_service_images() = *images;
-  for (const std::string& id : changed.of(Aggregate::task)) {
-    if (const TaskTable::Number task = tables.tasks.find(id); task != TaskTable::kNone)
-      write_task(tables.tasks, task, out);
-    else
-      out.add_removed(id);
-  }
+  write_changed_tasks(tables.tasks, changed.of(Aggregate::task), out);
   return out.SerializeAsString() + states;
 }
 
