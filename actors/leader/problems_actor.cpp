@@ -12,6 +12,7 @@
 
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/crash_loudly.h"
+#include "actors/base/each_record.h"
 #include "actors/base/origin.h"
 #include "actors/plan/problem/problem_watch.h"
 
@@ -20,15 +21,14 @@ namespace skein {
 // The state of a round after one read of the View.
 struct ProblemRound {
   std::vector<plan::MarkedService> unread, services;
-  std::int64_t unsettled = 0;  // tasks of services that are not settled, in all reads so far
+  std::int64_t pause_ns = 0;  // before the next round, for all reads so far
   std::optional<std::vector<Problem>> surveyed;
 };
 
 namespace {
 
 constexpr std::int64_t kProblemSurveyEvery_ns = 10 * kSecondNs;
-constexpr std::int64_t kProblemRoundPause_ns = kSecondNs;
-constexpr std::int64_t kProblemPausePerTask_ns = 200'000;  // a survey ends the pause
+constexpr std::int64_t kProblemRoundPause_ns = kSecondNs;  // at least; a survey ends the pause
 
 struct ProblemsState {
   static inline const char* name = "problems";
@@ -65,14 +65,13 @@ Outcome outcome_with_problems(const plan::ProblemWatch& watch, const Command& co
   return outcome;
 }
 
-void read_for_problems(ProblemsSelf self, std::vector<plan::MarkedService> unread, std::int64_t unsettled) {
+void read_for_problems(ProblemsSelf self, std::vector<plan::MarkedService> unread, std::int64_t pause_ns) {
   ProblemsState& state = self->state;
   const WallTime now = state.args.world->clock->now();
-  auto round = std::make_shared<ProblemRound>(ProblemRound{std::move(unread), {}, unsettled, std::nullopt});
+  auto round = std::make_shared<ProblemRound>(ProblemRound{std::move(unread), {}, pause_ns, std::nullopt});
   state.read([me = ProblemsActor{self}, round, now, survey = std::exchange(state.survey, {})](const View& view) {
     round->services = plan::read_services(view, round->unread);
-    for (const plan::MarkedService& service : round->services)
-      if (service.tasks) round->unsettled += static_cast<std::int64_t>(service.tasks->count());
+    round->pause_ns += plan::pause_after_reading_ns(round->services);
     if (survey) round->surveyed = plan::find_surveyed_problems(view, *survey, now);
     caf::anon_send(me, ProblemsRead{round});
   });
@@ -159,27 +158,27 @@ void on_problems_read(ProblemsSelf self, const ProblemRound& round) {
   const std::int64_t now_ns = state.args.world->clock->now().ns;
   state.watch->judge(round.services, now_ns);
   if (round.surveyed) state.watch->set_surveyed(*round.surveyed, now_ns);
-  if (!round.unread.empty()) return read_for_problems(self, round.unread, round.unsettled);
+  if (!round.unread.empty()) return read_for_problems(self, round.unread, round.pause_ns);
   for (const Submit& submit : std::exchange(state.answering, {}))
     submit.reply(outcome_with_problems(*state.watch, *submit.command));
   state.is_in_round = false;
-  state.round_not_before_ns = now_ns + kProblemRoundPause_ns + kProblemPausePerTask_ns * round.unsettled;
+  state.round_not_before_ns = now_ns + kProblemRoundPause_ns + round.pause_ns;
   advance_problems(self, true);
 }
 
 void follow_for_problems(ProblemsSelf self, const FoldedRecords& records) {
   ProblemsState& state = self->state;
   const std::int64_t now_ns = state.args.world->clock->now().ns;
-  for (const FoldedRecordPtr& record : *records) {
-    for (const FoldedChange& folded : record->changes) {
+  each_record(*records, [&](const FoldedRecord& record) {
+    for (const FoldedChange& folded : record.changes) {
       state.watch->follow(folded.change, now_ns);
       if (folded.change.kind == Aggregate::cluster) state.has_cluster = true;
     }
-    for (const Event& event : record->record->events()) {
+    for (const Event& event : record.record->events()) {
       state.watch->follow(event, now_ns);
       if (event.has_clock_stepped()) state.survey_at_ns = state.round_not_before_ns = state.propose_not_before_ns = 0;
     }
-  }
+  });
   advance_problems(self, false);
 }
 

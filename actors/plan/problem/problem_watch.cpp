@@ -20,6 +20,19 @@ std::vector<MarkedService> read_services(const View& view, std::vector<MarkedSer
   return read;
 }
 
+std::int64_t pause_after_reading_ns(const std::vector<MarkedService>& read) {
+  constexpr std::uint64_t kForUnsettled_ns = 200'000;  // each task of such a service
+  constexpr std::uint64_t kForSettled_ns = 50'000;
+  std::uint64_t pause_ns = 0;
+  for (const MarkedService& each : read) {
+    if (each.tasks)
+      pause_ns += kForUnsettled_ns * each.tasks->count();
+    else if (each.service)
+      pause_ns += kForSettled_ns * each.service->spec().replicated().replicas();
+  }
+  return static_cast<std::int64_t>(pause_ns);
+}
+
 void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {
   if (const auto* task = std::get_if<TaskPtr>(&change.state)) {
     follow_task(*task, change.removed, now_ns);

@@ -30,6 +30,8 @@ struct MarkedService {
 inline constexpr std::size_t kProblemTasksPerRead = 10'000;
 // Takes some from the end of `marked`, at least one if there is any, and returns them filled.
 std::vector<MarkedService> read_services(const View& view, std::vector<MarkedService>& marked);
+// What they add to the pause before the next round. It grows with the work, so rounds take a bounded share of the time.
+std::int64_t pause_after_reading_ns(const std::vector<MarkedService>& read);
 
 class ProblemWatch {
  public:

@@ -430,5 +430,18 @@ TEST(NodeProblemsTest, WarningsOfTheLeaderAreProblemsAndUnknownReportsAreNot) {
   EXPECT_EQ(found[1].code(), "node-identity");
 }
 
+TEST_F(ProblemWatchTest, SettledServicesLengthenThePauseLessThanOthers) {
+  const auto pause_ns = [this](const std::string& id) {
+    std::vector<MarkedService> marked{{id, false, nullptr, std::nullopt}};
+    return pause_after_reading_ns(read_services(view, marked));
+  };
+  create();
+  add_task();
+  EXPECT_EQ(pause_ns("web"), 200'000);
+  observe(TASK_RUNNING);
+  EXPECT_EQ(pause_ns("web"), 50'000);
+  EXPECT_EQ(pause_ns("gone"), 0);
+}
+
 }  // namespace
 }  // namespace skein::plan
