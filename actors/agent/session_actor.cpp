@@ -14,7 +14,6 @@
 #include "actors/base/crash_loudly.h"
 #include "actors/base/problem_messages.h"
 #include "actors/base/watch_messages.h"
-#include "actors/plan/network/encoded_changes.h"
 
 namespace skein {
 namespace {
@@ -316,7 +315,7 @@ void on_message(SessionSelf self, const FromManager& from) {
         self->send(state.args.agent, AssignmentsFor{{from.message, &message.assignments()}});
       return;
     case wire::ToAgent::kNetworks:
-      return on_networks(self, plan::network_changes_in(from.message));
+      return on_networks(self, {from.message, &message.networks()});
     case wire::ToAgent::kHeartbeat:
       if (state.phase == Phase::attending && state.heartbeats.draws_after_answer(state.args.world->clock->now()))
         draw_heartbeat(self);

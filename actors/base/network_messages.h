@@ -36,7 +36,7 @@ struct EndpointUnused {
 
 // NetworkChanges, as they go to the agent: one message for all nodes that are told the same.
 struct NetworksTold {
-  std::shared_ptr<const wire::ToAgent> message;  // null: the answer to AwaitRound
+  Outgoing<wire::ToAgent> changes;  // without a message: the answer to AwaitRound
 };
 struct TaskDrained {
   std::string task_id;

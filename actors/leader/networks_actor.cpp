@@ -7,6 +7,7 @@
 #include <chrono>
 
 #include "actors/base/crash_loudly.h"
+#include "actors/base/each_record.h"
 #include "actors/base/origin.h"
 #include "actors/leader/networks_state.h"
 #include "actors/plan/network/attached_addresses.h"
@@ -237,7 +238,7 @@ NetworksActor::behavior_type networks(Self self, const NetworksArgs& args) {
   start(self, args);
   return {
       [self](const FoldedRecords& records) {
-        for (const FoldedRecordPtr& record : *records) on_record(self, *record);
+        each_record(*records, [self](const FoldedRecord& record) { on_record(self, record); });
       },
       [self](const AssignOnNetworks& request) { assign(self, request); },
       [self](const WantVirtualIps& request) { give_virtual_ips(self, request); },

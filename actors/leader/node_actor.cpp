@@ -16,23 +16,29 @@ namespace {
 
 constexpr std::chrono::seconds kPlacedMeanwhile{1};
 
+std::vector<Outgoing<wire::ToAgent>> changed_assignments(NodeState& state) {
+  std::vector<Outgoing<wire::ToAgent>> messages;
+  for (AssignmentSet::Message& message : state.assigned->changes()) messages.push_back({std::move(message)});
+  return messages;
+}
+
 void flush(Self self) {
   NodeState& state = self->state;
   state.flush_queued = false;
-  if (state.to_agent) state.to_agent->put_all(state.assigned->changes());
+  if (state.to_agent) state.to_agent->put_all(changed_assignments(state));
 }
 
 // Changes that were meant for the session before would be taken for all there is.
 void on_networks(Self self, const NetworksTold& told) {
   NodeState& state = self->state;
-  if (!told.message) {
+  if (!told.changes.message) {
     state.awaits_round = false;
     return flush(self);
   }
-  state.knows_networks |= told.message->networks().complete();
+  state.knows_networks |= told.changes.message->networks().complete();
   if (!state.to_agent || !state.knows_networks) return;
-  std::vector<AssignmentSet::Message> messages = state.assigned->changes();
-  messages.push_back(told.message);
+  std::vector<Outgoing<wire::ToAgent>> messages = changed_assignments(state);
+  messages.push_back(told.changes);
   state.to_agent->put_all(std::move(messages));
 }
 

@@ -28,16 +28,22 @@ class UnconfirmedSink final : public Sink<wire::ToAgent> {
   UnconfirmedSink(ToAgentSink to, std::function<bool()> gives_way)
       : to_{std::move(to)}, gives_way_{std::move(gives_way)} {}
 
-  void put(std::shared_ptr<const wire::ToAgent> message) override {
-    if (!(message->has_welcome() || message->has_news()) || !gives_way_()) return to_->put(std::move(message));
-    auto marked = std::make_shared<wire::ToAgent>(*message);
-    if (marked->has_welcome()) marked->mutable_welcome()->set_unconfirmed(true);
-    if (marked->has_news()) marked->mutable_news()->set_unconfirmed(true);
-    to_->put(std::move(marked));
+  void put(std::shared_ptr<const wire::ToAgent> message) override { to_->put(marked(std::move(message))); }
+  void put_all(std::vector<Outgoing<wire::ToAgent>> messages) override {
+    for (Outgoing<wire::ToAgent>& each : messages) each.message = marked(std::move(each.message));
+    to_->put_all(std::move(messages));
   }
   void end(const Refusal& why) override { to_->end(why); }
 
  private:
+  std::shared_ptr<const wire::ToAgent> marked(std::shared_ptr<const wire::ToAgent> message) const {
+    if (!(message->has_welcome() || message->has_news()) || !gives_way_()) return message;
+    auto copy = std::make_shared<wire::ToAgent>(*message);
+    if (copy->has_welcome()) copy->mutable_welcome()->set_unconfirmed(true);
+    if (copy->has_news()) copy->mutable_news()->set_unconfirmed(true);
+    return copy;
+  }
+
   const ToAgentSink to_;
   const std::function<bool()> gives_way_;
 };

@@ -12,6 +12,7 @@
 
 #include "events/base/result.h"
 #include "events/proto/wire.pb.h"
+#include "events/views/outgoing.h"
 
 namespace skein {
 
@@ -21,8 +22,8 @@ class Sink {
   virtual ~Sink() = default;
   virtual void put(std::shared_ptr<const Message> message) = 0;
   // In this order, and if possible in one write.
-  virtual void put_all(std::vector<std::shared_ptr<const Message>> messages) {
-    for (auto& message : messages) put(std::move(message));
+  virtual void put_all(std::vector<Outgoing<Message>> messages) {
+    for (const Outgoing<Message>& each : messages) put(each.whole());
   }
   virtual void end(const Refusal& why) = 0;  // the session is over
   // As end(), but what has not been sent is dropped. An attempt that went on would later replace the node's session.

@@ -97,6 +97,10 @@ class SimulatedNodes::One final : public Sink<wire::ToAgent> {
     for (const AssignedTask& task : message->assignments().update()) obey(task, *answer);
     if (answer->body_case() != wire::FromAgent::BODY_NOT_SET) say(std::move(answer));
   }
+  // The further fields are the contents of networks, which a simulated node does not need.
+  void put_all(std::vector<Outgoing<wire::ToAgent>> messages) override {
+    for (Outgoing<wire::ToAgent>& each : messages) put(std::move(each.message));
+  }
   void end(const Refusal& /*why*/) override { hang_up(); }
 
  private:

@@ -3,30 +3,29 @@
 #include <grpcpp/impl/codegen/proto_utils.h>
 #include <grpcpp/support/slice.h>
 
-#include <array>
-#include <string>
+#include <memory>
+#include <vector>
 
 #include "events/base/check.h"
-#include "events/views/encoded_field.h"
-#include "events/views/unknown_field.h"
 
 namespace skein {
 
-grpc::ByteBuffer buffer_for_agent(const std::shared_ptr<const wire::ToAgent>& message) {
-  const std::string* changes = only_unknown_field(*message, wire::ToAgent::kNetworksFieldNumber);
-  if (changes == nullptr) {
+grpc::ByteBuffer buffer_for_agent(const Outgoing<wire::ToAgent>& outgoing) {
+  if (!outgoing.further_fields) {
     grpc::ByteBuffer whole;
     bool is_own_buffer = false;
-    CHECK(grpc::SerializationTraits<wire::ToAgent>::Serialize(*message, &whole, &is_own_buffer).ok());
+    CHECK(grpc::SerializationTraits<wire::ToAgent>::Serialize(*outgoing.message, &whole, &is_own_buffer).ok());
     return whole;
   }
-  std::string head;
-  append_field(wire::ToAgent::kNetworksFieldNumber, message->networks(), head);
-  append_field_head(wire::ToAgent::kNetworksFieldNumber, changes->size(), head);
-  using Owner = std::shared_ptr<const wire::ToAgent>;
+  std::vector<grpc::Slice> slices;
+  slices.reserve(1 + outgoing.further_fields->size());
+  slices.emplace_back(outgoing.message->SerializeAsString());
+  // Each slice has an owner, because gRPC releases those of a cancelled stream in any order.
+  using Owner = std::shared_ptr<const ByteChain>;
   const auto release = [](void* owner) { delete static_cast<Owner*>(owner); };
-  const std::array slices{
-      grpc::Slice{head}, grpc::Slice{const_cast<char*>(changes->data()), changes->size(), release, new Owner{message}}};
+  for (const SharedBytes& each : *outgoing.further_fields)
+    slices.emplace_back(const_cast<char*>(each.bytes.data()), each.bytes.size(), release,
+                        new Owner{outgoing.further_fields});
   return {slices.data(), slices.size()};
 }
 

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "events/base/check.h"
 #include "events/proto/wire.grpc.pb.h"
 #include "runtime/wire/channel.h"
 #include "runtime/wire/live_calls.h"
@@ -62,8 +63,9 @@ class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::
   }
 
  private:
-  void write(const std::shared_ptr<const wire::FromAgent>& message, grpc::WriteOptions options) override {
-    StartWrite(message.get(), options);
+  void write(const Outgoing<wire::FromAgent>& outgoing, grpc::WriteOptions options) override {
+    CHECK(!outgoing.further_fields, "an agent sends only plain messages");
+    StartWrite(outgoing.message.get(), options);
   }
   void finish(const Refusal&) override {
     StartWritesDone();

@@ -30,14 +30,17 @@ class SendLine final : public Sink<Message> {
    public:
     virtual ~Stream() = default;
     // Answered by written().
-    virtual void write(const std::shared_ptr<const Message>& message, grpc::WriteOptions options) = 0;
+    virtual void write(const Outgoing<Message>& outgoing, grpc::WriteOptions options) = 0;
     virtual void finish(const Refusal& why) = 0;  // nothing is under way
     virtual void abort() = 0;                     // the write under way is to fail
   };
   explicit SendLine(Stream& stream) : stream_{&stream} {}
 
-  void put(std::shared_ptr<const Message> message) override { add({&message, 1}); }
-  void put_all(std::vector<std::shared_ptr<const Message>> messages) override { add(messages); }
+  void put(std::shared_ptr<const Message> message) override {
+    Outgoing<Message> outgoing{std::move(message)};
+    add({&outgoing, 1});
+  }
+  void put_all(std::vector<Outgoing<Message>> messages) override { add(messages); }
 
   void end(const Refusal& why) override {
     const MutexLock lock{mutex_};
@@ -77,17 +80,18 @@ class SendLine final : public Sink<Message> {
   static constexpr std::size_t kMessageHeadBytes = 5;
   static constexpr std::size_t kBufferedBytesMax = std::size_t{32} * 1024;  // half of gRPC's buffer
   struct Waiting {
-    std::shared_ptr<const Message> message;
+    Outgoing<Message> outgoing;
     std::size_t bytes;
   };
-  void add(std::span<std::shared_ptr<const Message>> messages) {
+  void add(std::span<Outgoing<Message>> messages) {
     const MutexLock lock{mutex_};
     if (why_ || messages.empty()) return;
     const bool is_idle = waiting_.empty();
-    for (auto& message : messages) {
-      const std::size_t bytes = message->ByteSizeLong();
+    for (Outgoing<Message>& each : messages) {
+      const std::size_t bytes =
+          each.message->ByteSizeLong() + (each.further_fields ? chain_size(*each.further_fields) : 0);
       waiting_bytes_ += bytes;
-      waiting_.push_back({std::move(message), bytes});
+      waiting_.push_back({std::move(each), bytes});
     }
     if (is_idle) write_first();
     if (waiting_.size() > 1 && waiting_bytes_ > kWaitingBytesMax) overflow();
@@ -100,7 +104,7 @@ class SendLine final : public Sink<Message> {
       options.set_buffer_hint();
     else
       buffered_bytes_ = 0;
-    stream_->write(waiting_.front().message, options);
+    stream_->write(waiting_.front().outgoing, options);
   }
   void settle() REQUIRES(mutex_) {
     if (why_ && waiting_.empty() && stream_ != nullptr) std::exchange(stream_, nullptr)->finish(*why_);

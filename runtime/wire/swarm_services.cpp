@@ -158,9 +158,9 @@ class SessionStream final : public SessionService::Reactor, public SendLine<wire
       return may_call(WireCall::attend, CallerKind::superseded);
     return authorizer_.still_good(caller_, call_);
   }
-  void write(const std::shared_ptr<const wire::ToAgent>& message, grpc::WriteOptions options) override {
+  void write(const Outgoing<wire::ToAgent>& outgoing, grpc::WriteOptions options) override {
     has_answered_ = true;
-    sending_ = buffer_for_agent(message);
+    sending_ = buffer_for_agent(outgoing);
     StartWrite(&sending_, options);
   }
   void finish(const Refusal& why) override {

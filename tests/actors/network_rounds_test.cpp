@@ -6,7 +6,6 @@
 #include <deque>
 #include <set>
 
-#include "actors/plan/network/encoded_changes.h"
 #include "tests/actors/test_agent.h"
 #include "tests/actors/test_node.h"
 
@@ -52,7 +51,7 @@ class NetworkRoundsTest : public testing::Test {
     Counts counts;
     for (const auto& message : agents.front().sent) {
       if (!message->has_networks()) continue;
-      counts.push_back(plan::network_changes_in(message)->services_size());
+      counts.push_back(message->networks().services_size());
       index = message->networks().index();
     }
     return counts;
@@ -155,8 +154,7 @@ TEST_F(NetworkRoundsTest, NodesHaveTwoSecondsFromTheirMessageBeforeATaskStops) {
     for (; passed < 10'000 && std::ranges::none_of(agents.front().sent, is_awaited); passed += 50) services_after(50);
     return passed;
   };
-  EXPECT_NEAR(milliseconds_until([](const auto& sent) { return !plan::network_changes_in(sent)->tasks().empty(); }),
-              1500, 100);
+  EXPECT_NEAR(milliseconds_until([](const auto& sent) { return !sent->networks().tasks().empty(); }), 1500, 100);
   const int lease = milliseconds_until([](const auto& sent) { return !sent->assignments().update().empty(); });
   EXPECT_GE(lease, 1950);
   EXPECT_LE(lease, 2550);
@@ -173,11 +171,9 @@ TEST_F(NetworkRoundsTest, JoinsGatherEvenIfAllNodesConfirmAtOnce) {
   }
   EXPECT_LE(services_after(1000).size(), 3U) << "messages: one in 105 ms";
   Texts addressed;
-  for (const auto& message : agents.front().sent) {
-    const auto changes = plan::network_changes_in(message);
-    for (const MeshNode& each : changes->nodes())
+  for (const auto& message : agents.front().sent)
+    for (const MeshNode& each : message->networks().nodes())
       if (!each.ingress_address().empty()) addressed.insert(each.id());
-  }
   EXPECT_EQ(addressed.size(), 40U);
 }
 

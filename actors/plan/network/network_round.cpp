@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <deque>
 #include <map>
-#include <set>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -11,34 +11,35 @@
 #include <vector>
 
 #include "actors/plan/network/network_updates.h"
+#include "actors/plan/network/round_bytes.h"
 #include "events/base/hash_index.h"
+#include "events/base/prefetch.h"
 #include "events/views/encoded_field.h"
 
 namespace skein::plan {
 
 // A piece is an encoded NetworkChanges with one entry. Each is made at most once in a round, and so is the list of each
-// network. A node then costs a comparison and a copy of bytes for each piece that it gets.
+// network. A node then costs a comparison for each piece that it gets, and no copy of its bytes.
 class NetworkUpdates::Round {
  public:
   Round(const NetworkUpdates& updates, std::size_t part_bytes) : updates_{updates}, part_bytes_{part_bytes} {}
 
   std::vector<NetworkTelling> run() {
     std::vector<NetworkTelling> out;
-    std::map<Pieces, std::size_t> places;  // in `out`
+    std::map<NodeRanges::Parts, std::size_t> places;  // in `out`
     for (const KnownNode* node : find_listeners()) {
-      Pieces pieces = pieces_for(*node);
-      if (pieces.empty()) continue;
-      const auto [place, is_new] = places.try_emplace(std::move(pieces), out.size());
-      if (is_new) out.push_back({{}, node->interest.knows_nothing, in_parts(place->first)});
+      NodeRanges::Parts parts = parts_for(*node);
+      if (parts.empty()) continue;
+      const auto [place, is_new] = places.try_emplace(std::move(parts), out.size());
+      if (is_new) out.push_back({{}, node->interest.knows_nothing, bytes_.share(place->first)});
       out[place->second].node_ids.emplace_back(*node->id);
     }
     return out;
   }
 
  private:
-  static constexpr std::size_t kPiecesAhead = 8;  // in a large cluster, few pieces are in the processor's cache
   static constexpr std::uint64_t kHashFactor = 0x9E3779B97F4A7C15;  // spreads consecutive numbers
-  using Piece = const std::string*;
+  using Piece = BlockRange;                                         // of bytes_; with size 0: none
   using Pieces = std::vector<Piece>;
 
   // A network, a service or a task.
@@ -46,8 +47,8 @@ class NetworkUpdates::Round {
     std::string_view id;
     int gone_field = 0;                          // of NetworkChanges
     std::span<const std::string> networks = {};  // a node on one of them gets `there`; empty: it is gone for all
-    Piece there = nullptr;
-    Piece gone = nullptr;    // made on first use
+    Piece there = {};
+    Piece gone = {};         // made on first use
     std::size_t reader = 0;  // the last value of reader_ that got it
   };
   struct Entry {
@@ -57,7 +58,7 @@ class NetworkUpdates::Round {
   struct List {
     bool keys = false;
     std::vector<Entry> entries;
-    Piece digest = nullptr;  // of the network's tasks
+    Piece digest = {};  // of the network's tasks
   };
   using Items = std::unordered_map<std::string_view, Item>;  // for look-up only
   using Lists = std::unordered_map<std::string_view, List>;  // by network; for look-up only
@@ -82,25 +83,28 @@ class NetworkUpdates::Round {
   }
 
   // A node gets all of a network that it has joined or left. Of the latter, what is also on its other networks stays.
-  Pieces pieces_for(const KnownNode& node) {
+  NodeRanges::Parts parts_for(const KnownNode& node) {
     const Interest& interest = node.interest;
     ++reader_;
-    Pieces pieces = interest.knows_nothing ? beginning() : changed_nodes();
+    NodeRanges ranges{part_bytes_};
     bool keys = false;
     const auto add = [&](const List& list, bool is_on) {
       keys = keys || (list.keys && is_on);
       for (const Entry& entry : list.entries)
         if (std::exchange(entry.item->reader, reader_) != reader_)
-          pieces.push_back(is_on && entry.is_on_network ? entry.item->there : piece_of(entry, interest));
-      if (is_on && list.digest != nullptr) pieces.push_back(list.digest);
+          ranges.add(is_on && entry.is_on_network ? entry.item->there : piece_of(entry, interest));
+      if (is_on && list.digest.size > 0) ranges.add(list.digest);
     };
     if (interest.knows_nothing) {
       NetworkChanges head;  // one piece, because it must be in the first part
       head.set_data_path_port(updates_.data_path_port_);
-      add(lacking(updates_.ingress_id_, interest, head), true);
-      for (const auto& [id, tasks] : interest.on) add(lacking(*id, interest, head), true);
-      pieces.front() = &*heads_.insert(head.SerializeAsString()).first;
+      std::vector<const List*> lists{&lacking(updates_.ingress_id_, interest, head)};
+      for (const auto& [id, tasks] : interest.on) lists.push_back(&lacking(*id, interest, head));
+      ranges.add(head_piece(head));
+      for (const Piece piece : all_nodes()) ranges.add(piece);
+      for (const List* list : lists) add(*list, true);
     } else {
+      for (const Piece piece : changed_nodes()) ranges.add(piece);
       add(news(updates_.ingress_id_), true);
       for (const List* list : news_of_[&node]) add(*list, true);
       for (const std::string& id : interest.turned) {
@@ -108,8 +112,8 @@ class NetworkUpdates::Round {
         add(whole(id), concerns(interest, id));
       }
     }
-    if (keys) pieces.push_back(all_keys());
-    return pieces;
+    if (keys) ranges.add(all_keys());
+    return ranges.take();
   }
 
   // What a node with a new session needs of a network. If it has the tasks, `head` gets their digest.
@@ -141,24 +145,14 @@ class NetworkUpdates::Round {
     if (is_on_others &&
         std::ranges::any_of(item.networks, [&](const std::string& id) { return concerns(interest, id); }))
       return item.there;
-    if (item.gone != nullptr) return item.gone;
-    append_field(item.gone_field, item.id, encoded_.emplace_back());
-    return item.gone = &encoded_.back();
+    return gone_piece(item);
   }
 
-  std::vector<std::string> in_parts(const Pieces& pieces) const {
-    std::size_t left = 0;
-    for (const Piece piece : pieces) left += piece->size();
-    std::vector<std::string> parts;
-    for (std::size_t at = 0; at < pieces.size(); ++at) {
-      if (at + kPiecesAhead < pieces.size()) __builtin_prefetch(pieces[at + kPiecesAhead]->data());
-      const Piece piece = pieces[at];
-      if (parts.empty() || (!parts.back().empty() && parts.back().size() + piece->size() > part_bytes_))
-        parts.emplace_back().reserve(std::min(left, part_bytes_));
-      parts.back() += *piece;
-      left -= piece->size();
-    }
-    return parts;
+  Piece gone_piece(Item& item) {
+    if (item.gone.size > 0) return item.gone;
+    std::string encoded;
+    append_field(item.gone_field, item.id, encoded);
+    return item.gone = bytes_.add(encoded);
   }
 
   // ---- made once in a round ----------------------------------------------------------------------------------------
@@ -167,37 +161,41 @@ class NetworkUpdates::Round {
   Piece encode(const Fill& fill) {
     NetworkChanges one;
     fill(one);
-    return &encoded_.emplace_back(one.SerializeAsString());
+    return bytes_.add(one.SerializeAsString());
+  }
+
+  Piece head_piece(const NetworkChanges& head) {
+    const auto [known, is_new] = heads_.try_emplace(head.SerializeAsString());
+    if (is_new) known->second = bytes_.add(known->first);
+    return known->second;
   }
 
   // One piece, because a message with keys has all of them.
   Piece all_keys() {
-    if (keys_ == nullptr)
+    if (!keys_)
       keys_ = encode([&](NetworkChanges& one) {
         *one.mutable_keys() = {updates_.keys_.begin(), updates_.keys_.end()};
       });
-    return keys_;
+    return *keys_;
   }
 
   Piece digest_of(const KnownNetwork& known) {
-    return known.network ? encode([&](NetworkChanges& one) { set_digest(*one.add_digests(), known); }) : nullptr;
+    return known.network ? encode([&](NetworkChanges& one) { set_digest(*one.add_digests(), known); }) : Piece{};
   }
 
-  // All nodes, after a placeholder that the caller replaces with an entry of heads_.
-  const Pieces& beginning() {
-    if (!beginning_.empty()) return beginning_;
-    beginning_.push_back(nullptr);
-    for (const auto& [id, node] : updates_.nodes_) beginning_.push_back(&node.encoded);
-    return beginning_;
+  const Pieces& all_nodes() {
+    if (!all_nodes_.empty()) return all_nodes_;
+    for (const auto& [id, node] : updates_.nodes_) all_nodes_.push_back(bytes_.add(node.encoded));
+    return all_nodes_;
   }
 
   const Pieces& changed_nodes() {
     if (!changed_nodes_.empty()) return changed_nodes_;
     for (const std::string& id : updates_.new_nodes_) {
       const auto node = updates_.nodes_.find(id);
-      changed_nodes_.push_back(node != updates_.nodes_.end() ? &node->second.encoded : encode([&](NetworkChanges& one) {
-        one.add_nodes_gone(id);
-      }));
+      changed_nodes_.push_back(node != updates_.nodes_.end()
+                                   ? bytes_.add(node->second.encoded)
+                                   : encode([&](NetworkChanges& one) { one.add_nodes_gone(id); }));
     }
     return changed_nodes_;
   }
@@ -209,7 +207,9 @@ class NetworkUpdates::Round {
     const Names& names = known->second.news;
     std::vector<Entry> all = entries(known->first, names.network, names.services);
     for (const std::string& id : names.tasks) all.push_back(entry_of(task_item(id), network_id));
-    return list->second = {names.keys, std::move(all), names.tasks.empty() ? nullptr : digest_of(known->second)};
+    list->second = {names.keys, std::move(all), names.tasks.empty() ? Piece{} : digest_of(known->second)};
+    bytes_.end_block();
+    return list->second;
   }
 
   const List& whole(const std::string& network_id) {
@@ -219,18 +219,23 @@ class NetworkUpdates::Round {
     std::vector<Entry> all = entries(known->first, true, known->second.services);
     all.reserve(all.size() + known->second.tasks.size());
     for (const auto& [number, task] : known->second.tasks) {
-      __builtin_prefetch(&task->first);
-      __builtin_prefetch(&task->second.node);
+      prefetch_line(&task->first);
+      prefetch_line(&task->second.node);
     }
     for (const auto& [number, task] : known->second.tasks) all.push_back({&task_item(*task), !task->second.node->down});
-    return list->second = {updates_.is_encrypted(network_id), std::move(all), digest_of(known->second)};
+    list->second = {updates_.is_encrypted(network_id), std::move(all), digest_of(known->second)};
+    bytes_.end_block();
+    return list->second;
   }
 
-  static Entry entry_of(Item& item, const std::string& network_id) {
+  // What is gone for all is encoded here, so that it is adjacent to the other pieces of its list.
+  Entry entry_of(Item& item, const std::string& network_id) {
+    if (item.networks.empty()) gone_piece(item);
     return {&item, std::ranges::find(item.networks, network_id) != item.networks.end()};
   }
 
   std::vector<Entry> entries(const std::string& network_id, bool with_network, const IdSet& services) {
+    bytes_.end_block();  // a list begins
     std::vector<Entry> out;
     if (with_network) out.push_back(entry_of(network_item(network_id), network_id));
     for (const std::string& id : services) out.push_back(entry_of(service_item(id), network_id));
@@ -251,7 +256,7 @@ class NetworkUpdates::Round {
     const auto service = is_new ? updates_.services_.find(id) : updates_.services_.end();
     if (service == updates_.services_.end()) return at->second;
     at->second.networks = service->second.networks;
-    at->second.there = &service->second.encoded;
+    at->second.there = bytes_.add(service->second.encoded);
     return at->second;
   }
 
@@ -270,22 +275,22 @@ class NetworkUpdates::Round {
     task_index_.insert(&item, hash);
     if (task.node->down) return item;
     item.networks = task.common->networks;
-    item.there = &encoded_.emplace_back(task.encoded(id));
+    item.there = bytes_.add(task.encoded(id));
     return item;
   }
 
   const NetworkUpdates& updates_;  // keys and spans below point into it
   const std::size_t part_bytes_;
-  std::deque<std::string> encoded_;
+  RoundBytes bytes_;
   Items networks_, services_, gone_tasks_;
   std::deque<Item> tasks_;
   HashIndex<Item*> task_index_;  // by KnownTask::number
   Lists news_, wholes_, without_tasks_;
-  std::set<std::string> heads_;
+  std::map<std::string, Piece> heads_;
   // By node: the news of its overlays. find_listeners() sorts the keys.
   std::unordered_map<const KnownNode*, std::vector<const List*>> news_of_;  // for look-up only
-  Pieces beginning_, changed_nodes_;
-  Piece keys_ = nullptr;
+  Pieces all_nodes_, changed_nodes_;
+  std::optional<Piece> keys_;
   std::size_t reader_ = 0;  // counts the nodes
 };
 

@@ -3,7 +3,7 @@
 //
 // A node takes part in the ingress network always, in an overlay while it has a task there. It knows every node, and
 // the services and tasks of its networks. Changes gather by network until they are taken. Nodes and services are
-// kept encoded (encoded_changes.h), tasks in parts (mesh_task_parts.h). Nodes that get the same bytes share them.
+// kept encoded (encoded_changes.h), tasks in parts (mesh_task_parts.h). Nodes share the bytes of a round.
 // A node that is down is told nothing, and the whole when it is back. Its tasks are gone for all others, so that nobody
 // goes on sending to them, whatever had begun.
 // One owner, no threads.
@@ -27,6 +27,7 @@
 #include "events/base/id_map.h"
 #include "events/base/indexed_id_map.h"
 #include "events/base/result.h"
+#include "events/base/shared_bytes.h"
 #include "events/proto/mesh.pb.h"
 #include "events/views/string_hash.h"
 #include "events/views/view.h"
@@ -39,7 +40,7 @@ inline constexpr std::size_t kNetworkPartBytes = 1 << 20;
 struct NetworkTelling {
   std::vector<std::string> node_ids;
   bool complete = false;
-  std::vector<std::string> parts;  // for network_messages(); at least one
+  std::vector<ByteChain> parts;  // for network_messages(); at least one
 };
 
 class NetworkUpdates {

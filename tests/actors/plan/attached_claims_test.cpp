@@ -75,7 +75,7 @@ class AttachedClaimsTest : public testing::Test {
     for (const NetworkTelling& telling : news.take())
       if (std::count(telling.node_ids.begin(), telling.node_ids.end(), node_id) == 1)
         for (const auto& message : network_messages(telling.parts, telling.complete, 0))
-          take_changes(state, *network_changes_in(message));
+          take_changes(state, message.whole()->networks());
     return state;
   }
   std::string attach_at(const std::string& node_id, const AttachedContainer& wanted) {

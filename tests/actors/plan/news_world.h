@@ -84,12 +84,11 @@ struct NewsWorld {
 // As another node parses them. The leader's own agent must get the same.
 inline std::vector<NetworkChanges> parts_of(const NetworkTelling& telling) {
   std::vector<NetworkChanges> parts;
-  for (const auto& message : network_messages(telling.parts, telling.complete, 0)) {
-    const auto parsed = std::make_shared<wire::ToAgent>();
-    EXPECT_TRUE(parsed->ParseFromString(message->SerializeAsString()));
-    EXPECT_TRUE(same(parsed->networks(), *network_changes_in(message)));
-    EXPECT_EQ(network_changes_in(parsed).get(), &parsed->networks());
-    parts.push_back(parsed->networks());
+  for (const auto& outgoing : network_messages(telling.parts, telling.complete, 0)) {
+    wire::ToAgent parsed;
+    EXPECT_TRUE(parsed.ParseFromString(outgoing.message->SerializeAsString() + chain_bytes(*outgoing.further_fields)));
+    EXPECT_TRUE(same(parsed, *outgoing.whole()));
+    parts.push_back(parsed.networks());
   }
   return parts;
 }

@@ -67,17 +67,17 @@ TEST_F(SessionWireTest, MessagesOfAnySizeThatArePutTogetherArriveWithoutALaterOn
   open();
   SeededRng rng{5};
   for (int round = 0; round < 60; ++round) {
-    std::vector<std::shared_ptr<const wire::ToAgent>> messages(rng.below(6));
-    for (auto& message : messages) {
+    std::vector<Outgoing<wire::ToAgent>> messages(rng.below(6));
+    for (auto& each : messages) {
       auto news = std::make_shared<wire::ToAgent>();
       news->mutable_news()->set_warning(std::string(rng.below(std::uint64_t{1} << rng.below(20)), 'w'));
-      message = std::move(news);
+      each.message = std::move(news);
     }
     session.answers->put_all(messages);
-    for (const auto& message : messages) {
+    for (const auto& each : messages) {
       const auto got = told->messages.take();
       ASSERT_TRUE(got) << round;
-      EXPECT_EQ((*got)->news().warning().size(), message->news().warning().size());
+      EXPECT_EQ((*got)->news().warning().size(), each.message->news().warning().size());
     }
   }
 }
@@ -86,18 +86,21 @@ TEST_F(SessionWireTest, EncodedChangesArriveAsLibprotobufWritesThemAndAreRelease
   open();
   SeededRng rng{6};
   for (std::uint64_t round = 0; round < 40; ++round) {
-    std::vector<std::string> parts(1 + rng.below(3));
-    for (std::string& part : parts) {
-      NetworkChanges changes;
+    std::vector<ByteChain> parts(1 + rng.below(3));
+    std::vector<wire::ToAgent> expected(parts.size());
+    std::vector<std::weak_ptr<const std::string>> blocks;
+    for (std::size_t at = 0; at < parts.size(); ++at) {
+      NetworkChanges& changes = *expected[at].mutable_networks();
       if (rng.below(5) != 0) changes.add_tasks()->set_name(std::string(rng.below(1U << rng.below(21)), 'n'));
-      part = changes.SerializeAsString();
+      const SharedBytes all = SharedBytes::of(changes.SerializeAsString());
+      blocks.push_back(all.block);
+      for (std::string_view rest = all.bytes; !rest.empty(); rest.remove_prefix(parts[at].back().bytes.size()))
+        parts[at].push_back({all.block, rest.substr(0, 1 + rng.below(1U << rng.below(17)))});
+      changes.set_index(round);
+      changes.set_complete(round % 2 == 1 && at == 0);
+      changes.set_more(at + 1 < parts.size());
     }
-    auto messages = plan::network_messages(std::move(parts), round % 2 == 1, round);
-    std::vector<wire::ToAgent> expected;
-    for (const auto& message : messages)
-      ASSERT_TRUE(expected.emplace_back().ParseFromString(message->SerializeAsString()));
-    const std::weak_ptr<const wire::ToAgent> first = messages.front();
-    session.answers->put_all(std::move(messages));
+    session.answers->put_all(plan::network_messages(std::move(parts), round % 2 == 1, round));
     for (const wire::ToAgent& each : expected) {
       const auto got = told->messages.take();
       ASSERT_TRUE(got) << round;
@@ -107,7 +110,7 @@ TEST_F(SessionWireTest, EncodedChangesArriveAsLibprotobufWritesThemAndAreRelease
       session.answers->put(welcome(round));
       ASSERT_TRUE(told->messages.take());
     }
-    EXPECT_TRUE(first.expired()) << round;
+    for (const auto& block : blocks) EXPECT_TRUE(block.expired()) << round;
   }
 }
 
@@ -229,20 +232,23 @@ TEST_F(SessionWireTest, OnlyAManagerMayOpenOneForAnotherNode) {
 }
 
 TEST_F(SessionWireTest, AnAgentThatDoesNotReadIsLeft) {
-  const auto stub = wire::Session::NewStub(open_channel(host.addr(), host.id, client_tls(*worker.source()())));
-  grpc::ClientContext context;
-  say_versions(context);
-  const auto silent = stub->Attend(&context);
-  const auto attended = host.endpoint->sessions.take();
-  ASSERT_TRUE(attended);
   auto large = std::make_shared<wire::ToAgent>();
   large->mutable_news()->set_root_ca_cert_pem(std::string(20 * 1024 * 1024, 'x'));
-  for (int i = 0; i < 10; ++i) attended->answers->put(large);
-  const auto why = attended->said->ends.take();
-  ASSERT_TRUE(why);
-  EXPECT_EQ(Errc::exhausted, why->code);
-  context.TryCancel();  // gRPC gives no status while there is something to read
-  EXPECT_FALSE(silent->Finish().ok());
+  const auto encoded = std::make_shared<const ByteChain>(ByteChain{SharedBytes::of(large->SerializeAsString())});
+  for (const Outgoing<wire::ToAgent>& outgoing : {Outgoing<wire::ToAgent>{large}, {welcome(1), encoded}}) {
+    const auto stub = wire::Session::NewStub(open_channel(host.addr(), host.id, client_tls(*worker.source()())));
+    grpc::ClientContext context;
+    say_versions(context);
+    const auto silent = stub->Attend(&context);
+    const auto attended = host.endpoint->sessions.take();
+    ASSERT_TRUE(attended);
+    for (int i = 0; i < 10; ++i) attended->answers->put_all({outgoing});
+    const auto why = attended->said->ends.take();
+    ASSERT_TRUE(why);
+    EXPECT_EQ(Errc::exhausted, why->code);
+    context.TryCancel();  // gRPC gives no status while there is something to read
+    EXPECT_FALSE(silent->Finish().ok());
+  }
 }
 
 }  // namespace
