@@ -19,6 +19,7 @@
 #include "actors/manager/log_packing.h"
 #include "actors/manager/past/segment_recorder.h"
 #include "actors/manager/payload_sweep.h"
+#include "actors/manager/snapshot_schedule.h"
 #include "actors/plan/network/freed_addresses.h"
 #include "events/base/id_map.h"
 #include "events/store/log_time.h"
@@ -28,7 +29,6 @@
 namespace skein {
 namespace {
 
-constexpr std::uint64_t kSnapshotEveryDefault = 10'000;
 constexpr std::size_t kRecordsPrefetched = 16;
 constexpr std::chrono::seconds kPayloadSweepDelay{1};  // the first commands of a new leader go first
 
@@ -38,8 +38,8 @@ struct ViewState {
   DigestLedger ledger;
   plan::FreedAddresses freed;
   AccessMemory accesses;
-  Term leading;          // the term whose Lead was sent; 0: none
-  LogIndex snapshot_at;  // index of the last snapshot asked for
+  Term leading;  // the term whose Lead was sent; 0: none
+  SnapshotSchedule snapshots;
   // What is to happen once an index is folded.
   std::multimap<LogIndex, std::function<void(const Result<void>&)>> awaited;
   std::string stalled;                      // why nothing more is folded; empty: it is
@@ -92,23 +92,21 @@ bool opens_own_term(ViewSelf self, const Record& record, Term leading) {
   return false;
 }
 
-// A snapshot holds the whole state, so a large one is written more rarely: the cost of a record must not grow with it.
-std::uint64_t snapshot_every(const View& view) {
-  const ClusterPtr cluster = view.cluster();
-  const std::uint64_t wanted = cluster ? cluster->spec().snapshot_interval() : 0;
-  const std::uint64_t large = (view.task_count() + view.snapshot_items()) / 2;  // tasks weigh twice as much as the rest
-  return std::max(wanted > 0 ? wanted : kSnapshotEveryDefault, large);
-}
-
 void save_snapshot(ViewSelf self) {
-  ViewState& state = self->state;
-  const View& view = *state.args.view;
-  if (view.index().value() < state.snapshot_at.value() + snapshot_every(view)) return;
-  state.snapshot_at = view.index();
-  const ClusterPtr cluster = view.cluster();
-  state.args.disk->save(view.frozen(), cluster ? cluster->spec().keep_old_snapshots() : 0, [](Result<void> saved) {
+  const ViewArgs& args = self->state.args;
+  const ClusterPtr cluster = args.view->cluster();
+  args.disk->save(args.view->frozen(), cluster ? cluster->spec().keep_old_snapshots() : 0, [](Result<void> saved) {
     if (!saved) spdlog::warn("log: cannot save snapshot, the next start takes longer error={:?}", saved.refusal().text);
   });
+}
+
+void take_snapshot_step(ViewSelf self, SnapshotSchedule::Step step) {
+  if (step == SnapshotSchedule::Step::save) save_snapshot(self);
+  if (step != SnapshotSchedule::Step::wait) return;
+  const auto end_period = [self](const View& view) {
+    take_snapshot_step(self, self->state.snapshots.period_ended(SnapshotSchedule::facts_of(view)));
+  };
+  self->delayed_send(self, kQuietLogPeriod, ReadView{end_period});
 }
 
 // The records of one batch that the leader's actors are told of, with the proposers that wait for them.
@@ -270,7 +268,7 @@ void on_committed(ViewSelf self, const Committed& batch) {
     self->send(state.args.leadership, std::move(out.message));
   }
   keep_promises(self);
-  save_snapshot(self);
+  take_snapshot_step(self, state.snapshots.folded(SnapshotSchedule::facts_of(*state.args.view)));
 }
 
 void on_replaced(ViewSelf self, const StateReplaced& told) {
@@ -279,7 +277,7 @@ void on_replaced(ViewSelf self, const StateReplaced& told) {
   state.args.view = told.view;
   state.ledger = {};
   state.freed.restart(*told.view);
-  state.snapshot_at = told.view->index();
+  state.snapshots.saved_at(told.view->index());
   begin_segments(self);
   pack_old_records(self);  // those that other managers are about to send
   if (state.args.on_state) state.args.on_state(*told.view);
@@ -302,7 +300,7 @@ void when_folded(ViewSelf self, const WhenFolded& wait) {
 ViewActor::behavior_type view_behavior(ViewSelf self, const ViewArgs& args) {
   crash_loudly(self);
   self->state.args = args;
-  self->state.snapshot_at = args.view->index();
+  self->state.snapshots.saved_at(args.view->index());
   self->state.freed.restart(*args.view);
   begin_segments(self);
   sweep_payloads_soon(self);

@@ -14,7 +14,7 @@
 // restarts as  the newest snapshot, then the records after it
 // invariants   folds every record once and in order; a state digest that differs from the recorded one stops the node
 // also         erases the payloads that events say are erased, or that nothing names; announces the folded index to
-//              tails (CommitSignal), and has a snapshot saved every so many records; tells the retention actor when the
+//              tails (CommitSignal), and has snapshots saved (snapshot_schedule.h); tells the retention actor when the
 //              cluster has changed
 #pragma once
 #include <functional>
