@@ -16,6 +16,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "runtime/containers/files/volume_mount.cpp": {"is_without_mounts": "kFilesLookedAtMax"},
     "actors/agent/node_volumes.cpp": {"step_move follow_port": "each calls itself only from a later message"},
     "actors/leader/desire_order.cpp": {"ask_for_desire": "it calls itself only from the reply to a later message"},
+    "actors/manager/view_actor.cpp": {"take_snapshot_step": "it calls itself only from a later message"},
     "actors/plan/node/role_machine.cpp": {"perform_all": "it calls itself only with the result of an effect"},
     "actors/plan/node/role_manager.cpp": {"open_log": "it calls itself only with the result of an effect"},
     "actors/plan/placement/place_tree.cpp": {"next": "kSpreadLevelsMax"},
