@@ -15,6 +15,7 @@
 #include "runtime/proof/log_check.h"
 #include "runtime/proof/log_repair.h"
 #include "runtime/proof/needed_payloads.h"
+#include "runtime/proof/running_log_check.h"
 #include "runtime/proof/stopped_log.h"
 #include "runtime/wire/heads/head_client.h"
 
@@ -386,7 +387,7 @@ Result<VerifiedLog> LogHeads::verify_once(bool deep, const LogWatch& watch) {
                  last = std::max(committed(*gateway), last_signed_record(parts_.directory, *parts_.log));
   LogCheckOrder all = check_of(first, last);
   all.deep = deep;
-  const Result<LogCheckReport> report = check_log(all, parts_.key, until_stopped(watch));
+  const Result<LogCheckReport> report = check_running_log(*parts_.log, all, parts_.key, until_stopped(watch));
   parts_.log->forget_ended_readers();
   if (!report && report.refusal().code == Errc::fault)
     (void)check_needed_payloads(*parts_.log, *gateway);  // starts their repair

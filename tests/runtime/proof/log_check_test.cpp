@@ -209,5 +209,37 @@ TEST_F(LogCheckTest, ASnapshotThatIsNotTheFoldOfTheRecordsIsNamed) {
   EXPECT_THAT(check().refusal().text, HasSubstr("the snapshot at 450 is not the state"));
 }
 
+// The records before the newest snapshot of a quiet manager stay in its journal.
+class NewestSnapshotTest : public LogCheckTest {
+ protected:
+  static constexpr std::size_t kLast = kDiskRecords + 5;
+
+  Result<VerifiedLog> verify_with_state_after(std::size_t count) {
+    const std::vector<RecordPtr> records = make_history(kLast);
+    manager_.open();
+    manager_.append({records.begin() + kDiskRecords, records.end()});
+    View view;
+    for (std::size_t i = 0; i < count; ++i) view.apply(*records[i]);
+    Snapshot snapshot = view.to_snapshot();
+    snapshot.set_index(kLast);
+    EXPECT_TRUE(save_snapshot(manager_.log(), snapshot));
+    EXPECT_EQ(manager_.log().store().last(), LogIndex{kDiskRecords});
+    return manager_.heads().verify(true, {});
+  }
+};
+
+TEST_F(NewestSnapshotTest, IsCounted) {
+  const auto verified = verify_with_state_after(kLast);
+  ASSERT_TRUE(verified) << verified.refusal().text;
+  EXPECT_EQ(verified->records, kLast);
+  EXPECT_EQ(verified->snapshots, 2U);
+}
+
+TEST_F(NewestSnapshotTest, IsNamedIfItIsWrong) {
+  const auto verified = verify_with_state_after(kDiskRecords / 3);
+  ASSERT_FALSE(verified);
+  EXPECT_THAT(verified.refusal().text, HasSubstr("the snapshot at 905 is not the state"));
+}
+
 }  // namespace
 }  // namespace skein
