@@ -125,7 +125,12 @@ Result<void> RegistryClient::connect() {
     base_ = "http://" + host;
     reply = ping(base_);
   }
-  if (!reply) return scrubbed(reply.refusal());
+  if (!reply) {
+    Refusal refusal = scrubbed(reply.refusal());
+    if (!access_.insecure && access_.mirror.empty() && refusal.text.ends_with(kServerHasNoTls))
+      refusal.text += "; to use it without TLS, start skeind with --insecure-registry " + access_.reference.domain;
+    return refusal;
+  }
   // Only the challenge matters: a proxy may pass nothing but the paths of repositories. A failing mirror is skipped.
   if (!access_.mirror.empty() && is_worth_a_retry(reply->status)) return refusal_of(*reply);
   if (reply->status == 401) challenge_ = challenge_in(*reply);

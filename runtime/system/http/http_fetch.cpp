@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <filesystem>
 #include <fstream>
@@ -55,6 +56,14 @@ std::string host_of(const std::string& url) { return url_part(url, CURLUPART_HOS
 
 bool is_loopback_host(const std::string& host) {
   return host == "localhost" || host.starts_with("127.") || host == "[::1]";
+}
+
+// `detail` may name a proxy, so it is not shown. OpenSSL reads "HTTP/" as the header of a TLS record.
+std::string failure_text(CURLcode code, std::string_view detail) {
+  if (code == CURLE_SSL_CONNECT_ERROR && detail.find("wrong version number") != std::string_view::npos)
+    return std::string{kServerHasNoTls};
+  const bool no_authorities = code == CURLE_SSL_CACERT_BADFILE && ::access(system_authorities_file(), R_OK) != 0;
+  return std::string{curl_easy_strerror(code)} + (no_authorities ? "; install the package ca-certificates" : "");
 }
 
 bool is_redirect(long status) {
@@ -307,16 +316,16 @@ Result<HttpReply> HttpFetch::once(const HttpRequest& request, const std::string&
   for (const auto& line : request.headers) append(headers, line);
   if (with_authorization) append(headers, "Authorization: " + request.authorization);
   curl_easy_setopt(curl_, CURLOPT_HTTPHEADER, headers.get());
+  std::array<char, CURL_ERROR_SIZE> detail{};
+  curl_easy_setopt(curl_, CURLOPT_ERRORBUFFER, detail.data());
   const CURLcode code = curl_easy_perform(curl_);
+  curl_easy_setopt(curl_, CURLOPT_ERRORBUFFER, nullptr);
   curl_easy_setopt(curl_, CURLOPT_HTTPHEADER, nullptr);
   if (exchange.refusal) return *exchange.refusal;
   std::string verb = request.form.empty() ? "Get" : "Post";
   if (!request.method.empty()) verb = request.method.front() + lower_case(request.method.substr(1));
-  if (code != CURLE_OK) {
-    const bool no_authorities = code == CURLE_SSL_CACERT_BADFILE && ::access(system_authorities_file(), R_OK) != 0;
-    const char* const hint = no_authorities ? "; install the package ca-certificates" : "";
-    return Refusal{Errc::unavailable, verb + " \"" + shown_url(url) + "\": " + curl_easy_strerror(code) + hint};
-  }
+  if (code != CURLE_OK)
+    return Refusal{Errc::unavailable, verb + " \"" + shown_url(url) + "\": " + failure_text(code, detail.data())};
   curl_easy_getinfo(curl_, CURLINFO_RESPONSE_CODE, &exchange.reply.status);
   return std::move(exchange.reply);
 }

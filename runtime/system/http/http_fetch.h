@@ -17,6 +17,9 @@
 
 namespace skein::images {
 
+// Ends the text of a refusal. Docker's words.
+inline constexpr std::string_view kServerHasNoTls = "server gave HTTP response to HTTPS client";
+
 struct HttpReply {
   long status = 0;
   std::multimap<std::string, std::string> headers;    // names in lower case

@@ -61,6 +61,14 @@ class RegistryTroubleTest(unittest.TestCase):
         return request.headers["Authorization"] != "Bearer granted" and request.answer(
             401, headers={"WWW-Authenticate": challenge})
 
+    def test_a_registry_without_tls_is_refused_with_the_flag_that_allows_it(self):
+        address = registry.start(self, self.node, SECURE + ":5056")
+        name = self.new_image(address + "/plain:1")
+        for verb in ("push", "pull"):
+            self.node.docker(verb, name, status=1)
+            self.assertIn("server gave HTTP response to HTTPS client; to use it without TLS, start skeind with "
+                          "--insecure-registry " + address, self.node.stderr)
+
     def test_a_push_survives_a_broken_upload(self):
         name = self.new_image(self.front.address + "/app:1")
         self.front.rule = lambda request: (
