@@ -7,8 +7,9 @@ A step ends when the workers run the right tasks and the leader's API says so. W
 clusters as make up the large one, because one short step varies too much. All exist at once, and take each step in
 turn, with the large one in the middle. So both sizes do the same work, in the same minutes, beside the same idle ones.
 
+It prints each leader's CPU time beside that of a reference loop, which shows how much the machine's speed has varied.
 It ends with the ratios of the large leader's CPU time to the mean of the small ones: as measured, and at equal speed,
-for which each is divided by the time of a reference loop during that step (cpu_speed.py).
+for which each is divided by the time of the loop during that step (cpu_speed.py).
 A third ratio adds deferred work, such as moving the journal into LMDB: a long step contains most of its own, and a
 short one does not. It is the CPU time of the pause after the step, less that of the pause after idling.
 SKEIN_CPU_PERCENT lets the managers run for only that share of the time during the change of leader.
@@ -223,10 +224,18 @@ def print_ratios(small: Costs, large: Costs) -> None:
         print("%-31s" % step, "%6.1f %6.1f %15.1f %19.1f %11.1f" % tuple(ratios))
 
 
+def print_turns(clusters: list[Costs]) -> None:
+    print("in the order of the turns: the leader's CPU time in s / that of the loop in us")
+    for step in clusters[0]:
+        cells = ["%.2f/%.0f" % (each[step].cpu, each[step].reference_seconds * 1e6) for each in clusters]
+        print("%-31s" % step, *cells)
+
+
 def compare(few: int, many: int) -> None:
     count = min(max(many // few, 1), MOST_SMALL_CLUSTERS)
     middle = count // 2
     clusters = measure_in_turns([few] * middle + [many] + [few] * (count - middle))
+    print_turns(clusters)
     large = clusters.pop(middle)
     print_costs(few, mean_of(clusters))
     print_costs(many, large)
