@@ -14,7 +14,8 @@ Result<LogCheckReport> check_running_log(JournaledLog& log, const LogCheckOrder&
   for (const LogIndex index : *snapshots)
     if (index <= order.last) newest = index;
   if (newest > log.store().last()) {
-    LogCheckOrder records = order;  // first, because a damaged page would end this process when it writes
+    // Check the store before writing to it, because a damaged page could crash the daemon.
+    LogCheckOrder records = order;
     records.deep = false;
     if (Result<LogCheckReport> report = check_log(records, key, watch); !report) return report;
     log.settle();

@@ -1,8 +1,8 @@
 // check_log for the log of a running manager.
 //
-// The second process does not read the journal, so it cannot compare a snapshot whose last records are still there.
-// A deep check moves them into the store first. Threads: any; blocks. Errors: those of check_log; unavailable if all
-// else is intact, but those records could not be moved.
+// check_log does not read the journal, so it cannot compare a snapshot whose last records are still there. For a deep
+// check, this function first moves them into the store. Threads: any; blocks.
+// Errors: those of check_log; unavailable: those records could not be moved.
 #pragma once
 #include "events/store/journaled_log.h"
 #include "runtime/proof/log_check.h"

@@ -17,7 +17,7 @@
 
 namespace skein::images {
 
-// Ends the text of a refusal. Docker's words.
+// The end of a refusal's text if the server answered without TLS. Docker has the same message.
 inline constexpr std::string_view kServerHasNoTls = "server gave HTTP response to HTTPS client";
 
 struct HttpReply {
