@@ -59,7 +59,7 @@ def unordered_is_for_look_up(tree):
             continue
         said = any("look-up only" in " ".join(c.split()) for c in _comment_blocks(tree.text(path)))
         for number, line in enumerate(blank(tree.text(path)).split("\n"), 1):
-            if "std::unordered_" in line and not said:
+            if re.search(r"std::unordered_|absl::\w+_hash_", line) and not said:
                 yield Violation(path, number, "unordered", 'use an ordered container, or note "for look-up only"')
 
 

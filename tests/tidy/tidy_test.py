@@ -121,6 +121,7 @@ class TidyTest(unittest.TestCase):
 
     def test_unordered_containers_are_for_look_up(self):
         self.broken_by("events/views/x.cpp", "std::unordered_map<int, int> x;\n", 1, "unordered")
+        self.broken_by("events/views/x.cpp", "absl::flat_hash_set<int> x;\n", 1, "unordered")
         self.fine("events/views/x.cpp", "// For look-up\n// only.\nstd::unordered_map<int, int> x;\n")
 
     def test_log_lines_begin_with_their_subsystem(self):

@@ -24,5 +24,7 @@ function(skein_two_ways name quick shared)
 endfunction()
 skein_two_ways(grpc skein_grpc_archives skein::shared_grpc)
 skein_two_ways(protobuf skein_grpc_archives protobuf::libprotobuf)
-skein_two_ways(btree skein_grpc_archives absl_raw_logging_internal)  # only unoptimised builds call it
+add_library(skein_shared_abseil INTERFACE)  # what its B-trees and hash tables call
+target_link_libraries(skein_shared_abseil INTERFACE absl_raw_hash_set absl_raw_logging_internal absl_throw_delegate)
+skein_two_ways(abseil skein_grpc_archives skein_shared_abseil)
 skein_two_ways(curl skein_lazy_curl skein::shared_curl)

@@ -1,6 +1,8 @@
 // InlineBytes and InlineIdMap: short strings without an allocation, for tables with an entry for each task.
 // An id is too long to be stored inside a std::string, which then takes 64 bytes for it.
 #pragma once
+#include <absl/container/node_hash_map.h>
+
 #include <array>
 #include <climits>
 #include <cstddef>
@@ -8,7 +10,6 @@
 #include <functional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <utility>
 
 namespace skein::plan {
@@ -65,8 +66,7 @@ using InlineId = InlineBytes<26>;  // the ids of the cluster have 25 characters
 
 struct InlineIdHash {
   using is_transparent = void;
-  // noexcept, so that libstdc++ stores no hash beside each key.
-  std::size_t operator()(std::string_view id) const noexcept { return std::hash<std::string_view>{}(id); }
+  std::size_t operator()(std::string_view id) const { return std::hash<std::string_view>{}(id); }
 };
 
 struct InlineIdEqual {
@@ -74,8 +74,9 @@ struct InlineIdEqual {
   bool operator()(std::string_view a, std::string_view b) const { return a == b; }
 };
 
-// For look-up only: its order must not reach an output.
+// For look-up only: its order must not reach an output. Entries stay where they are. A search reads only the entry that
+// it finds; one in a std::unordered_map also reads the neighbours, which are in no cache if the table is large.
 template <class Value>
-using InlineIdMap = std::unordered_map<InlineId, Value, InlineIdHash, InlineIdEqual>;
+using InlineIdMap = absl::node_hash_map<InlineId, Value, InlineIdHash, InlineIdEqual>;
 
 }  // namespace skein::plan

@@ -206,6 +206,7 @@ class NetworkUpdates::Round {
     if (known == updates_.networks_.end()) return list->second;
     const Names& names = known->second.news;
     std::vector<Entry> all = entries(known->first, names.network, names.services);
+    for (const std::string& id : names.tasks) updates_.tasks_.prefetch(id);
     for (const std::string& id : names.tasks) all.push_back(entry_of(task_item(id), network_id));
     list->second = {names.keys, std::move(all), names.tasks.empty() ? Piece{} : digest_of(known->second)};
     bytes_.end_block();
@@ -222,6 +223,7 @@ class NetworkUpdates::Round {
       prefetch_line(&task->first);
       prefetch_line(&task->second.node);
     }
+    for (const auto& [number, task] : known->second.tasks) prefetch_line(&task->second.node->inline_id);
     for (const auto& [number, task] : known->second.tasks) all.push_back({&task_item(*task), !task->second.node->down});
     list->second = {updates_.is_encrypted(network_id), std::move(all), digest_of(known->second)};
     bytes_.end_block();

@@ -141,6 +141,7 @@ void NetworkUpdates::keys_are(std::vector<NetworkKey> keys) {
 void NetworkUpdates::node_is(const Node& node) {
   auto& [key, known] = *nodes_.try_emplace(node.id()).first;
   known.id = &key;
+  known.inline_id = InlineId{node.id()};
   known.hostname = node.description().hostname();
   NetworkChanges one;
   MeshNode& shown = *one.add_nodes();

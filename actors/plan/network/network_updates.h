@@ -108,12 +108,13 @@ class NetworkUpdates {
     IdSet turned;  // overlays that it came to or left since it was told last
   };
   struct KnownNode {
-    const IdKey* id = nullptr;
-    std::string encoded;  // NetworkChanges with only this node; likewise below
-    std::string hostname;
+    InlineId inline_id;  // beside the flags, because each task that is encoded reads both
     bool down = false;
     bool silent = false;  // its machine does not answer: its tasks get no new connections
     bool listens = false;
+    const IdKey* id = nullptr;
+    std::string encoded;  // NetworkChanges with only this node; likewise below
+    std::string hostname;
     Tasks tasks;                     // that are on it, attached containers included
     std::set<std::string> attached;  // containers of it alone (docker run --network)
     Interest interest;
@@ -136,7 +137,7 @@ class NetworkUpdates {
     std::shared_ptr<const CommonTaskPart> common;  // of its newest task
   };
   static constexpr unsigned kNumberBits = 61;  // leaves room for the flags
-  // With its id and the link of its table it takes 128 bytes, which is a size class of the allocator.
+  // With its id it takes at most 128 bytes, which is a size class of the allocator.
   struct KnownTask {
     OwnTaskPart own;
     std::shared_ptr<const CommonTaskPart> common;
@@ -147,7 +148,7 @@ class NetworkUpdates {
     bool is_withheld : 1 = false;            // nodes are told that it does not serve
     bool was_canary : 1 = false;             // else it is in no KnownService::canary_tasks
     std::string encoded(std::string_view id) const {
-      return encoded_task({id, *node->id, *common, own, serves && !is_withheld});
+      return encoded_task({id, node->inline_id, *common, own, serves && !is_withheld});
     }
   };
 

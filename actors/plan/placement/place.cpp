@@ -121,7 +121,7 @@ void Placer::withdraw(std::string_view task_id) {
   if (at != holdings_.end() && at->second.claimed) release(at);
 }
 
-void Placer::release(ByTask<Holding>::iterator at) {
+void Placer::release(Holdings::iterator at) {
   const auto& [key, holding] = *at;
   unlinked_.erase(key);
   unlink(key);

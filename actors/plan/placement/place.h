@@ -21,6 +21,8 @@
 // Deterministic: the same calls give the same answers. One owner, no threads, no clock: `now` is handed in, and times
 // of failures are the records' (updated_at).
 #pragma once
+#include <absl/container/flat_hash_map.h>
+
 #include <cstddef>
 #include <memory>
 #include <optional>
@@ -115,12 +117,13 @@ class Placer {
     std::size_t operator()(const Key& key) const noexcept { return key.low; }
   };
   template <class Value>
-  using ByTask = std::unordered_map<Key, Value, KeyHash>;  // for look-up only
+  using ByTask = std::unordered_map<Key, Value, KeyHash>;       // for look-up only
+  using Holdings = absl::flat_hash_map<Key, Holding, KeyHash>;  // likewise; a search reads fewer cache lines
   using Group = std::vector<const WaitingTask*>;
 
   void hold(const Key& key, Holding holding, GenericItems items);
   const GenericItems& items_of(const Key& key, const Holding& holding) const;
-  void release(ByTask<Holding>::iterator at);
+  void release(Holdings::iterator at);
   void note_if_successor(const Task& task, const SpecVersion& spec);
   void set_replaced(const Key& key, bool replaced);
   void link(const Key& next, const Key& old);
@@ -132,7 +135,7 @@ class Placer {
   void claim(const WaitingTask& waiting, PlacementTable::Number node, const Demand& demand, Placements& out);
 
   PlacementTable table_;
-  ByTask<Holding> holdings_;
+  Holdings holdings_;
   // A task that has a successor is about to stop, so it does not count.
   ByTask<Key> predecessors_;    // -> the task that it replaces, until either is released
   ByTask<Key> successors_;      // the reverse
