@@ -69,8 +69,9 @@ void read_for_problems(ProblemsSelf self, std::vector<plan::MarkedService> unrea
   ProblemsState& state = self->state;
   const WallTime now = state.args.world->clock->now();
   auto round = std::make_shared<ProblemRound>(ProblemRound{std::move(unread), {}, pause_ns, std::nullopt});
-  state.read([me = ProblemsActor{self}, round, now, survey = std::exchange(state.survey, {})](const View& view) {
-    round->services = plan::read_services(view, round->unread);
+  state.read([me = ProblemsActor{self}, round, now, down_nodes = state.watch->down_nodes(),
+              survey = std::exchange(state.survey, {})](const View& view) {
+    round->services = plan::read_services(view, round->unread, down_nodes);
     round->pause_ns += plan::pause_after_reading_ns(round->services);
     if (survey) round->surveyed = plan::find_surveyed_problems(view, *survey, now);
     caf::anon_send(me, ProblemsRead{round});
@@ -235,7 +236,7 @@ Outcome problems_of_view(const View& view, const Command& command, WallTime now)
   plan::ProblemWatch watch{{}, now.ns};
   seed_problem_watch(watch, view.nodes(), view.services(), view.tasks(), now.ns);
   std::vector<plan::MarkedService> services = watch.take_marked(now.ns);
-  while (!services.empty()) watch.judge(plan::read_services(view, services), now.ns);
+  while (!services.empty()) watch.judge(plan::read_services(view, services, watch.down_nodes()), now.ns);
   watch.set_surveyed(plan::find_surveyed_problems(view, {}, now), now.ns);
   return outcome_with_problems(watch, command);
 }

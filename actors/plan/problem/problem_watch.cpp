@@ -7,14 +7,15 @@
 
 namespace skein::plan {
 
-std::vector<MarkedService> read_services(const View& view, std::vector<MarkedService>& marked) {
+std::vector<MarkedService> read_services(const View& view, std::vector<MarkedService>& marked,
+                                         const IdSet& down_nodes) {
   std::vector<MarkedService> read;
   for (std::size_t tasks = 0; !marked.empty() && tasks < kProblemTasksPerRead; marked.pop_back()) {
     MarkedService& each = read.emplace_back(std::move(marked.back()));
     each.service = view.service(each.id);
     if (!each.service) continue;
-    each.tasks =
-        each.needs_tasks ? ServiceTasks{view.tasks_of_service(each.id)} : read_unsettled_tasks(view, *each.service);
+    each.tasks = each.needs_tasks ? ServiceTasks{view.tasks_of_service(each.id)}
+                                  : read_unsettled_tasks(view, *each.service, down_nodes);
     tasks += each.tasks ? each.tasks->count() : each.service->spec().replicated().replicas();
   }
   return read;

@@ -29,7 +29,7 @@ struct MarkedService {
 // A read ends with the service that reaches this, so that the View can fold records in between.
 inline constexpr std::size_t kProblemTasksPerRead = 10'000;
 // Takes some from the end of `marked`, at least one if there is any, and returns them filled.
-std::vector<MarkedService> read_services(const View& view, std::vector<MarkedService>& marked);
+std::vector<MarkedService> read_services(const View& view, std::vector<MarkedService>& marked, const IdSet& down_nodes);
 // What they add to the pause before the next round. It grows with the work, so rounds take a bounded share of the time.
 std::int64_t pause_after_reading_ns(const std::vector<MarkedService>& read);
 
@@ -49,6 +49,7 @@ class ProblemWatch {
   void set_surveyed(std::vector<Problem> found, std::int64_t now_ns) { book_.set({}, std::move(found), now_ns); }
 
   const ProblemBook& book() const { return book_; }
+  const IdSet& down_nodes() const { return down_nodes_; }  // a change marks all services, so an older copy is enough
 
  private:
   struct WatchedService {

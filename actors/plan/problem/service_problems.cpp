@@ -312,12 +312,12 @@ void ServiceFailures::note(const Service& service, const TaskPtr& task) {
   if (!last || last->status().at_ns() <= at_ns) last = task;
 }
 
-std::optional<ServiceTasks> read_unsettled_tasks(const View& view, const Service& service) {
+std::optional<ServiceTasks> read_unsettled_tasks(const View& view, const Service& service, const IdSet& down_nodes) {
   if (!service.spec().has_replicated()) return ServiceTasks{view.tasks_of_service(service.id())};
   std::vector<TaskProgress> all = view.progress_in_service(service.id());
   const auto is_wanted = [](const TaskProgress& task) { return is_runnable_desired(task.desired); };
   const auto needs_a_look = [&](const TaskProgress& task) {
-    return is_wanted(task) && (task.state != TASK_RUNNING || is_known_as_down(view.node(task.node_id)));
+    return is_wanted(task) && (task.state != TASK_RUNNING || down_nodes.contains(task.node_id));
   };
   if (std::cmp_equal(std::ranges::count_if(all, is_wanted), service.spec().replicated().replicas()) &&
       std::ranges::none_of(all, needs_a_look))

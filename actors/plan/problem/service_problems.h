@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "actors/plan/service/slots.h"
+#include "events/base/id_map.h"
 #include "events/proto/problems.pb.h"
 #include "events/views/view.h"
 
@@ -53,7 +54,7 @@ struct ServiceTasks {
 };
 // For a service without recent failures. It unpacks no task of a replicated service's steady slots.
 // nullopt: the tasks are settled. As many run as are wanted, and none is on its way.
-std::optional<ServiceTasks> read_unsettled_tasks(const View& view, const Service& service);
+std::optional<ServiceTasks> read_unsettled_tasks(const View& view, const Service& service, const IdSet& down_nodes);
 // `tasks`: nullptr if they are settled, and `failures` is empty. Forgets streaks that are over.
 ServiceFindings find_service_problems(const Service& service, const ServiceTasks* tasks, ServiceFailures& failures,
                                       const ProblemNodeOf& node_of, std::int64_t now_ns);

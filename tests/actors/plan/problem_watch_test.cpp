@@ -69,7 +69,7 @@ class ProblemWatchTest : public testing::Test {
       now_ns += kSecondNs;
       std::vector<MarkedService> marked = watch.take_marked(now_ns);
       looks += marked.size();
-      for (; !marked.empty(); ++reads) watch.judge(read_services(view, marked), now_ns);
+      for (; !marked.empty(); ++reads) watch.judge(read_services(view, marked, watch.down_nodes()), now_ns);
       for (Event& due : watch.book().due(now_ns)) {
         logged.push_back(due.has_problem_began() ? "+" + due.problem_began().problem().code()
                                                  : "-" + due.problem_ended().problem().code());
@@ -433,7 +433,7 @@ TEST(NodeProblemsTest, WarningsOfTheLeaderAreProblemsAndUnknownReportsAreNot) {
 TEST_F(ProblemWatchTest, SettledServicesLengthenThePauseLessThanOthers) {
   const auto pause_ns = [this](const std::string& id) {
     std::vector<MarkedService> marked{{id, false, nullptr, std::nullopt}};
-    return pause_after_reading_ns(read_services(view, marked));
+    return pause_after_reading_ns(read_services(view, marked, watch.down_nodes()));
   };
   create();
   add_task();

@@ -68,7 +68,10 @@ TEST(ServiceProblemsTest, SteadySlotsCanBeLeftOut) {
   std::uint64_t left_out = 0, problems = 0;
   for (int i = 0; i < 3000; ++i) {
     const View view = view_with_random_tasks(rng);
-    const std::optional<ServiceTasks> read = read_unsettled_tasks(view, *view.service("web"));
+    IdSet down_nodes;
+    for (const NodePtr& node : view.nodes())
+      if (node->status().state() == NodeStatus::DOWN) down_nodes.insert(node->id());
+    const std::optional<ServiceTasks> read = read_unsettled_tasks(view, *view.service("web"), down_nodes);
     if (!read) continue;
     ServiceFailures none;
     const std::vector<std::string> expected = findings_with(view, {view.tasks()}, none);
