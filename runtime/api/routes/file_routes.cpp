@@ -1,3 +1,4 @@
+#include "runtime/api/json/json_list.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/json/unsupported.h"
 #include "runtime/api/routes/routes.h"
@@ -75,13 +76,13 @@ Result<Response> list_files(const ApiContext& context, const Request& request) {
   if (!gateway) return gateway.refusal();
   const auto filter = ObjectFilter::parse(kind.aggregate, request.target.query.get("filters"));
   if (!filter) return filter.refusal();
-  Json out = Json::array();
+  JsonList out;
   for (const Object& file : read(**gateway, [&](const View& view) { return filter->select(view); })) {
     auto shown = show(kind, **gateway, *file.as<File>());
     if (!shown) return shown.refusal();
-    out.push_back(std::move(*shown));
+    out.add(*shown);
   }
-  return json_response(out);
+  return std::move(out).response();
 }
 
 Result<FilePtr> find(const Kind& kind, Gateway& gateway, const Request& request) {

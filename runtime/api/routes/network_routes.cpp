@@ -4,6 +4,7 @@
 
 #include "runtime/api/command_checks.h"
 #include "runtime/api/json/containers/standalone_json.h"
+#include "runtime/api/json/json_list.h"
 #include "runtime/api/json/network_json.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/routes/prune_failure.h"
@@ -104,10 +105,10 @@ Result<Response> list_networks(const ApiContext& context, const Request& request
   if (!filter) return filter.refusal();
   const auto gateway = context.gateway();
   DanglingNetworks dangling{context, gateway.get()};
-  Json out = Json::array();
+  JsonList out;
   for (const ShownNetwork& network : all_networks(context, gateway.get()))
-    if (filter->matches(network, [&] { return dangling.contains(network); })) out.push_back(to_json(network));
-  return json_response(out);
+    if (filter->matches(network, [&] { return dangling.contains(network); })) out.add(to_json(network));
+  return std::move(out).response();
 }
 
 // `--network host` asks with scope=swarm. Every node has these two of its own, so their id is their name everywhere.

@@ -1,3 +1,4 @@
+#include "runtime/api/json/json_list.h"
 #include "runtime/api/json/node_json.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/query/live_nodes.h"
@@ -15,9 +16,9 @@ Result<Response> list_nodes(const ApiContext& context, const Request& request) {
   for (const Object& each : read(**gateway, [&](const View& view) { return filter->select(view); }))
     nodes.push_back(each.as<Node>());
   const std::string leader = (*gateway)->leader_id();
-  Json out = Json::array();
-  for (const NodePtr& node : with_reachability(std::move(nodes), **gateway)) out.push_back(node_to_json(*node, leader));
-  return json_response(out);
+  JsonList out;
+  for (const NodePtr& node : with_reachability(std::move(nodes), **gateway)) out.add(node_to_json(*node, leader));
+  return std::move(out).response();
 }
 
 Result<NodePtr> find_node(Gateway& gateway, const Request& request) {

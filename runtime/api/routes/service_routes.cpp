@@ -2,6 +2,7 @@
 #include "events/domain/service.h"
 #include "runtime/api/api_version.h"
 #include "runtime/api/json/container_spec_json.h"
+#include "runtime/api/json/json_list.h"
 #include "runtime/api/json/service_json.h"
 #include "runtime/api/json/service_spec_json.h"
 #include "runtime/api/json/service_support.h"
@@ -34,11 +35,10 @@ Result<Response> list_services(const ApiContext& context, const Request& request
   if (!filter) return filter.refusal();
   const bool count = query.flag("status") && version_of(request) >= ApiVersion{1, 41};
   const ServiceShow show{.defaults = query.flag("insertDefaults")};
-  Json out = Json::array();
+  JsonList out;
   for (const CountedService& each : read(**gateway, [&](const View& v) { return select_services(v, *filter, count); }))
-    out.push_back(
-        service_to_json(*each.service, {.defaults = show.defaults, .counts = count ? &each.counts : nullptr}));
-  return json_response(out);
+    out.add(service_to_json(*each.service, {.defaults = show.defaults, .counts = count ? &each.counts : nullptr}));
+  return std::move(out).response();
 }
 
 Result<ServicePtr> find_service(Gateway& gateway, const Request& request) {

@@ -1,3 +1,4 @@
+#include "runtime/api/json/json_list.h"
 #include "runtime/api/json/service_json.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/api/streams/named_tasks.h"
@@ -13,9 +14,9 @@ Result<Response> list_tasks(const ApiContext& context, const Request& request) {
   if (!filter) return filter.refusal();
   auto tasks = read(**gateway, [&](const View& view) { return filter->select(view); });
   if (!tasks) return tasks.refusal();
-  std::string text = "[";  // a tree of the whole list would take several times the memory
-  for (const JoinedTask& task : *tasks) text.append(text.size() > 1 ? "," : "").append(dump(task_to_json(task)));
-  return plain_response(200, std::move(text) + "]\n");
+  JsonList out;
+  for (const JoinedTask& task : *tasks) out.add(task_to_json(task));
+  return std::move(out).response();
 }
 
 Result<Response> inspect_task(const ApiContext& context, const Request& request) {
