@@ -9,7 +9,7 @@ turn, with the large one in the middle. So both sizes do the same work, in the s
 
 It prints each leader's CPU time beside that of a reference loop, which shows how much the machine's speed has varied.
 It ends with the ratios of the large leader's CPU time to the mean of the small ones: as measured, and at equal speed,
-for which each is divided by the time of the loop during that step (cpu_speed.py).
+for which the CPU time of each 50 ms is divided by the time of the loop at that moment (cpu_speed.py).
 A third ratio adds deferred work, such as moving the journal into LMDB: a long step contains most of its own, and a
 short one does not. It is the CPU time of the pause after the step, less that of the pause after idling.
 SKEIN_CPU_PERCENT lets the managers run for only that share of the time during the change of leader.
@@ -46,10 +46,13 @@ class Cost:
     seconds: float
     cpu: float
     follower_cpu: float
-    reference_seconds: float
+    loops: float  # `cpu`, in runs of the reference loop
     mib: float
     bytes_to_a_worker: float
     pause_cpu: float = 0
+
+    def loop_microseconds(self) -> float:
+        return 1e6 * self.cpu / self.loops
 
 
 Costs = dict[str, Cost]  # by step
@@ -104,14 +107,13 @@ class Steps:
         cluster = self.cluster
         before = {each: takeover_times.cpu(each.process) for each in cluster.managers}
         received, began = cluster.workers.bytes_received(), time.monotonic()
-        with cpu_speed.sampled() as samples:
+        with cpu_speed.sampled([each.process.pid for each in cluster.managers]) as samples:
             yield
         seconds = time.monotonic() - began
         used = {each: takeover_times.cpu(each.process) - before[each] for each in cluster.managers}
         self.costs[name] = Cost(
             seconds=seconds, cpu=used.pop(cluster.leader), follower_cpu=statistics.mean(used.values()),
-            reference_seconds=statistics.harmonic_mean(samples),  # the work of a period is proportional to its speed
-            mib=anonymous_mib(cluster.leader),
+            loops=cpu_speed.in_loops(samples, cluster.leader.process.pid), mib=anonymous_mib(cluster.leader),
             bytes_to_a_worker=(cluster.workers.bytes_received() - received) / cluster.size)
 
     def pause_after(self, name: str) -> None:
@@ -208,13 +210,13 @@ def print_costs(size: int, costs: Costs) -> None:
         print("%5d workers, %-31s %6.2f s; leader: %5.2f s of CPU, %5.2f s in the pause, %4.0f MiB; "
               "%5.0f kB to each worker; loop: %3.0f us" % (
                   size, step + ":", cost.seconds, cost.cpu, cost.pause_cpu, cost.mib, cost.bytes_to_a_worker / 1000,
-                  cost.reference_seconds * 1e6))
+                  cost.loop_microseconds()))
 
 
 def print_ratios(small: Costs, large: Costs) -> None:
     def figures(costs: Costs, step: str) -> list[float]:
         cost = costs[step]
-        return [cost.seconds, cost.cpu, cost.cpu / cost.reference_seconds,
+        return [cost.seconds, cost.cpu, cost.loops,
                 cost.cpu + cost.pause_cpu - costs[IDLE].pause_cpu, cost.follower_cpu]
 
     print("%-31s %6s %6s %15s %19s %11s" % ("ratios", "time", "CPU", "at equal speed", "with deferred work",
@@ -227,7 +229,7 @@ def print_ratios(small: Costs, large: Costs) -> None:
 def print_turns(clusters: list[Costs]) -> None:
     print("in the order of the turns: the leader's CPU time in s / that of the loop in us")
     for step in clusters[0]:
-        cells = ["%.2f/%.0f" % (each[step].cpu, each[step].reference_seconds * 1e6) for each in clusters]
+        cells = ["%.2f/%.0f" % (each[step].cpu, each[step].loop_microseconds()) for each in clusters]
         print("%-31s" % step, *cells)
 
 
