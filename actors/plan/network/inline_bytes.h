@@ -74,8 +74,8 @@ struct InlineIdEqual {
   bool operator()(std::string_view a, std::string_view b) const { return a == b; }
 };
 
-// For look-up only: its order must not reach an output. Entries stay where they are. A search reads only the entry that
-// it finds; one in a std::unordered_map also reads the neighbours, which are in no cache if the table is large.
+// For look-up only: its order must not reach an output. Pointers to entries stay valid. A search has fewer cache misses
+// than in a std::unordered_map, which also reads neighbouring entries.
 template <class Value>
 using InlineIdMap = absl::node_hash_map<InlineId, Value, InlineIdHash, InlineIdEqual>;
 

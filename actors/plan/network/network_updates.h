@@ -108,7 +108,7 @@ class NetworkUpdates {
     IdSet turned;  // overlays that it came to or left since it was told last
   };
   struct KnownNode {
-    InlineId inline_id;  // beside the flags, because each task that is encoded reads both
+    InlineId inline_id;  // a copy of `id` next to `down`: encoding a task reads both
     bool down = false;
     bool silent = false;  // its machine does not answer: its tasks get no new connections
     bool listens = false;

@@ -49,7 +49,8 @@ class ProblemWatch {
   void set_surveyed(std::vector<Problem> found, std::int64_t now_ns) { book_.set({}, std::move(found), now_ns); }
 
   const ProblemBook& book() const { return book_; }
-  const IdSet& down_nodes() const { return down_nodes_; }  // a change marks all services, so an older copy is enough
+  // A stale copy is safe for read_services(): when a node goes down or returns, all services are marked again.
+  const IdSet& down_nodes() const { return down_nodes_; }
 
  private:
   struct WatchedService {
