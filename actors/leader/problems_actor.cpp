@@ -79,7 +79,7 @@ void read_for_problems(ProblemsSelf self, std::vector<plan::MarkedService> unrea
 }
 
 void read_problem_round(ProblemsSelf self) {
-  if (!self->state.answering.empty()) self->state.watch->mark_progressing();
+  if (!self->state.answering.empty()) self->state.watch->mark_delayed();
   read_for_problems(self, self->state.watch->take_marked(self->state.args.world->clock->now().ns), 0);
 }
 

@@ -69,6 +69,13 @@ std::vector<Problem> ProblemBook::present() const {
   return all;
 }
 
+std::vector<std::string> ProblemBook::object_ids() const {
+  std::vector<std::string> ids;
+  ids.reserve(entries_.size());
+  for (const auto& [key, entry] : entries_) ids.push_back(entry.problem.object_id());
+  return ids;
+}
+
 std::vector<Event> ProblemBook::due(std::int64_t now_ns) const {
   std::vector<Event> events;
   std::size_t logged = logged_;

@@ -28,6 +28,7 @@ class ProblemBook {
   // All problems that `source` has; they replace its former ones.
   void set(const std::string& source, std::vector<Problem> found, std::int64_t now_ns);
   std::vector<Problem> present() const;
+  std::vector<std::string> object_ids() const;  // of the problems that are present or logged
 
   // The same events are due until follow() has seen them.
   std::vector<Event> due(std::int64_t now_ns) const;

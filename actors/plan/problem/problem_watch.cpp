@@ -6,6 +6,12 @@
 #include "events/domain/problems.h"
 
 namespace skein::plan {
+namespace {
+
+// A problem that is found this late is still logged 30 s after it began (problem_book.cpp).
+constexpr std::int64_t kLookDelay_ns = 20 * kSecondNs;
+
+}  // namespace
 
 std::vector<MarkedService> read_services(const View& view, std::vector<MarkedService>& marked,
                                          const IdSet& down_nodes) {
@@ -46,14 +52,27 @@ void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {
     const bool is_down = (*node)->status().state() == NodeStatus::DOWN;
     if (is_down) down_nodes_.insert(change.id);
     NodeAndReport& known = nodes_[change.id];
-    if (was_down != is_down && marked_.size() < services_.size())
-      for (const auto& [id, service] : services_) marked_.insert(id);  // their tasks may stay as they are
+    if (is_down && !was_down) note_failover(now_ns);
+    if (was_down && !is_down) mark_all_services();  // their tasks may stay as they are
     if (known.state && known.state->spec().availability() != (*node)->spec().availability()) mark_global_services();
     known.state = *node;
     book_.set(change.id, find_node_problems(**node, known.reported), now_ns);
   } else if (change.kind == Aggregate::service) {
     follow_service(change, now_ns);
   }
+}
+
+// Services in the book do not wait: their problem may get worse, or come back before its end is logged.
+void ProblemWatch::note_failover(std::int64_t now_ns) {
+  if (failover_check_ns_ == 0) failover_check_ns_ = now_ns + kLookDelay_ns;
+  for (const std::string& id : book_.object_ids())
+    if (services_.contains(id)) marked_.insert(id);
+}
+
+void ProblemWatch::mark_all_services() {
+  failover_check_ns_ = 0;
+  if (marked_.size() == services_.size()) return;
+  for (const auto& [id, service] : services_) marked_.insert(id);
 }
 
 void ProblemWatch::mark_global_services() {
@@ -63,7 +82,7 @@ void ProblemWatch::mark_global_services() {
 
 // Both delays are below the grace periods of service_problems.cpp: 30 s for missing tasks, 5 minutes for starting ones.
 std::int64_t ProblemWatch::WatchedService::progress_due_ns() const {
-  return std::min(last_progress_ns + 20 * kSecondNs, first_progress_ns + 120 * kSecondNs);
+  return std::min(last_progress_ns + kLookDelay_ns, first_progress_ns + 120 * kSecondNs);
 }
 
 void ProblemWatch::follow_task(const TaskPtr& task, bool removed, std::int64_t now_ns) {
@@ -72,7 +91,8 @@ void ProblemWatch::follow_task(const TaskPtr& task, bool removed, std::int64_t n
   WatchedService& service = found->second;
   if (!removed) service.failures.note(*service.state, task);
   const bool is_progress = !service.has_problems && service.failures.empty() && !ended_by_itself(*task) &&
-                           task->status().error().empty() && !down_nodes_.contains(task->node_id());
+                           task->status().error().empty() &&
+                           (failover_check_ns_ != 0 || !down_nodes_.contains(task->node_id()));
   if (!is_progress) return (void)marked_.insert(found->first);
   service.last_progress_ns = now_ns;
   if (service.progress_check_ns != 0) return;
@@ -85,7 +105,8 @@ void ProblemWatch::check_progress_at(const std::string& id, WatchedService& serv
   if (at_ns != 0) progressing_.emplace(at_ns, id);
 }
 
-void ProblemWatch::mark_progressing() {
+void ProblemWatch::mark_delayed() {
+  if (failover_check_ns_ != 0) mark_all_services();
   for (const auto& [at_ns, id] : progressing_) marked_.insert(id);
 }
 
@@ -105,10 +126,8 @@ void ProblemWatch::follow(const Event& event, std::int64_t now_ns) {
   book_.follow(event);
   if (!event.has_clock_stepped()) return;
   book_.restart_delays(now_ns);
-  for (auto& [id, service] : services_) {
-    service.failures.by_slot.clear();
-    marked_.insert(id);
-  }
+  for (auto& [id, service] : services_) service.failures.by_slot.clear();
+  mark_all_services();
 }
 
 void ProblemWatch::hear(const std::string& node_id, const ProblemList& reported, std::int64_t now_ns) {
@@ -124,11 +143,14 @@ void ProblemWatch::hear(const std::string& node_id, const ProblemList& reported,
 
 std::int64_t ProblemWatch::next_look_ns(std::int64_t now_ns) const {
   if (!marked_.empty()) return now_ns;
-  if (progressing_.empty()) return timed_.empty() ? 0 : timed_.begin()->first;
-  return timed_.empty() ? progressing_.begin()->first : std::min(timed_.begin()->first, progressing_.begin()->first);
+  std::int64_t next_ns = failover_check_ns_;
+  for (const auto* times : {&timed_, &progressing_})
+    if (!times->empty() && (next_ns == 0 || times->begin()->first < next_ns)) next_ns = times->begin()->first;
+  return next_ns;
 }
 
 std::vector<MarkedService> ProblemWatch::take_marked(std::int64_t now_ns) {
+  if (failover_check_ns_ != 0 && failover_check_ns_ <= now_ns) mark_all_services();
   while (!timed_.empty() && timed_.begin()->first <= now_ns)
     marked_.insert(timed_.extract(timed_.begin()).value().second);
   while (!progressing_.empty() && progressing_.begin()->first <= now_ns) {

@@ -3,6 +3,7 @@
 // Nodes are judged as their records arrive. A service is marked, and judged when its owner brings its tasks from the
 // View: take_marked(), read_services() on the View's thread, judge(). Pure: times are handed in.
 // Ordinary task changes mark a healthy service only after a delay, so that a long rollout is read less often.
+// A node that goes down marks all services after the same delay, so that the search does not compete with the failover.
 #pragma once
 #include <cstddef>
 #include <cstdint>
@@ -43,7 +44,7 @@ class ProblemWatch {
 
   // When take_marked() has something; 0: only after a change.
   std::int64_t next_look_ns(std::int64_t now_ns) const;
-  void mark_progressing();  // for an answer that includes every change
+  void mark_delayed();  // for an answer that includes every change
   std::vector<MarkedService> take_marked(std::int64_t now_ns);
   void judge(const std::vector<MarkedService>& read, std::int64_t now_ns);
   void set_surveyed(std::vector<Problem> found, std::int64_t now_ns) { book_.set({}, std::move(found), now_ns); }
@@ -66,6 +67,8 @@ class ProblemWatch {
     NodePtr state;
     ProblemList reported;
   };
+  void note_failover(std::int64_t now_ns);
+  void mark_all_services();
   void mark_global_services();
   void follow_task(const TaskPtr& task, bool removed, std::int64_t now_ns);
   void follow_service(const Change& change, std::int64_t now_ns);
@@ -77,6 +80,7 @@ class ProblemWatch {
   IdSet down_nodes_;  // searched for each task, and usually empty
   IndexedIdMap<WatchedService> services_;
   IdSet marked_;
+  std::int64_t failover_check_ns_ = 0;  // when all services are marked for nodes that went down; 0: none waits
   std::set<std::pair<std::int64_t, std::string>> timed_;        // look_again_ns, service
   std::set<std::pair<std::int64_t, std::string>> progressing_;  // progress_check_ns, service
 };
