@@ -64,9 +64,12 @@ bool NetworkUpdates::is_withheld(const TaskEntry& entry) const {
 void NetworkUpdates::note_task(TaskEntry& entry) {
   auto& [id, task] = entry;
   task.is_withheld = is_withheld(entry);
-  if (task.node->down) return set_digest(entry, 0);
-  const std::string encoded = task.encoded(id);
-  set_digest(entry, XXH3_64bits(encoded.data(), encoded.size()));
+  std::uint64_t digest = 0;
+  if (!task.node->down) {
+    const std::string encoded = task.encoded(id);
+    digest = XXH3_64bits(encoded.data(), encoded.size());
+  }
+  if (digest != task.digest) set_digest(entry, digest);
 }
 
 void NetworkUpdates::set_digest(TaskEntry& entry, std::uint64_t digest) {

@@ -126,6 +126,23 @@ TEST_F(NetworkUpdatesTest, ANodeThatIsDownIsToldTheWholeWhenItIsBack) {
   EXPECT_EQ(ids(told.tasks()), "w2");
 }
 
+TEST_F(NetworkUpdatesTest, TheTasksOfANodeThatIsDownAreWithdrawnOnce) {
+  world.task("d1", "db", "1", TASK_RUNNING);
+  world.task("d2", "db", "2", TASK_RUNNING);
+  NetworkUpdates news;
+  world.tell(news);
+  news.listen("1");
+  news.take();
+  world.node("2", true);
+  news.node_is(world.nodes["2"]);
+  const NetworkChanges told = told_to(news, "1");
+  ASSERT_EQ(told.tasks_gone_size(), 1);
+  EXPECT_EQ(told.tasks_gone(0), "d2");
+  world.tasks["d2"].set_desired(TASK_SHUTDOWN);
+  news.task_is(world.tasks["d2"], world.spec_of(world.tasks["d2"]));
+  EXPECT_TRUE(news.take().empty());
+}
+
 TEST_F(NetworkUpdatesTest, WhoWasOnARemovedNetworkHearsOfIt) {
   world.task("d1", "db", "1", TASK_RUNNING);
   NetworkUpdates news;
