@@ -38,7 +38,6 @@ void add_rest(const View& view, ClusterOverview& overview) {
 
 void add_tasks_of(const View& view, const Places& nodes, std::size_t index, ClusterOverview& overview) {
   const Service& service = *overview.services[index];
-  overview.counts.push_back(count_tasks(view, service));
   const auto add = [&](const TaskProgress& task, std::uint64_t slot) {
     if (is_over(task)) return;
     const auto node = nodes.find(task.node_id);
@@ -52,6 +51,16 @@ void add_tasks_of(const View& view, const Places& nodes, std::size_t index, Clus
   for (TaskPtr& task : view.tasks_of_service(service.id())) {
     add(progress_of(*task), task->slot());
     if (waits_to_run(progress_of(*task))) overview.waiting.push_back(std::move(task));
+  }
+}
+
+// Of the services from `first` to before `end`.
+void add_counts_and_tasks(const View& view, const Places& nodes, std::size_t first, std::size_t end,
+                          ClusterOverview& overview) {
+  const TaskCounter counter{view};
+  for (std::size_t i = first; i < end; ++i) {
+    overview.counts.push_back(counter.count(*overview.services[i]));
+    add_tasks_of(view, nodes, i, overview);
   }
 }
 
@@ -161,7 +170,7 @@ ClusterOverview overview_of(const View& view, TaskSlots slots) {
   overview.slots = slots;
   add_rest(view, overview);
   const Places nodes = places_of(overview.nodes);
-  for (std::size_t i = 0; i < overview.services.size(); ++i) add_tasks_of(view, nodes, i, overview);
+  add_counts_and_tasks(view, nodes, 0, overview.services.size(), overview);
   return overview;
 }
 
@@ -173,9 +182,7 @@ ClusterOverview overview_now(Gateway& gateway, TaskSlots slots) {
   const Places nodes = places_of(overview.nodes);
   for (std::size_t first = 0; first < overview.services.size(); first += kServicesAtOnce) {
     const std::size_t end = std::min(first + kServicesAtOnce, overview.services.size());
-    gateway.read([&](const View& view) {
-      for (std::size_t i = first; i < end; ++i) add_tasks_of(view, nodes, i, overview);
-    });
+    gateway.read([&](const View& view) { add_counts_and_tasks(view, nodes, first, end, overview); });
   }
   return overview;
 }

@@ -17,29 +17,30 @@ constexpr std::int64_t kRecentFailure_ns = 600'000'000'000;
 bool has_failed(const TaskStatus& status) { return status.state() == TASK_FAILED; }
 
 // nullptr if the service has recovered.
-TaskPtr newest_failure_of(const View& view, const Service& service) {
+TaskPtr newest_failure_of(const View& view, const TaskCounter& counter, const Service& service) {
   const bool is_job = service::is_job(service.spec());
   TaskPtr newest;
   for (TaskPtr& task : view.tasks_of_service(service.id())) {
     if (!has_failed(task->status()) || (is_job && task->job_iteration() != service.job_status().iteration())) continue;
     if (!newest || task->updated_at_ns() > newest->updated_at_ns()) newest = std::move(task);
   }
-  const ServiceCounts counts = count_tasks(view, service);
+  const ServiceCounts counts = counter.count(service);
   const bool is_short = counts.running < counts.desired || service.update_status().state() == UpdateStatus::PAUSED;
   return newest && (is_short || view.time().ns - newest->updated_at_ns() < kRecentFailure_ns) ? newest : nullptr;
 }
 
 TaskPtr failure_behind(const View& view, const std::string& kind, const Reasons& reasons) {
+  const TaskCounter counter{view};
   if (const TaskPtr task = kind == "task" ? view.task(reasons.id) : nullptr) {
     const TaskPtr failed = has_failed(task->status()) ? task : view.task(task->replaces());
     return failed && has_failed(failed->status()) ? failed : nullptr;
   }
   if (const ServicePtr service = kind == "service" ? view.service(reasons.id) : nullptr)
-    return newest_failure_of(view, *service);
+    return newest_failure_of(view, counter, *service);
   if (kind != "stack") return nullptr;
   for (const ServicePtr& service : view.services())
     if (stack_in_labels(service->spec().labels()) == reasons.name)
-      if (TaskPtr failed = newest_failure_of(view, *service)) return failed;
+      if (TaskPtr failed = newest_failure_of(view, counter, *service)) return failed;
   return nullptr;
 }
 

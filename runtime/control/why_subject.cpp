@@ -107,8 +107,8 @@ std::size_t count_images(const View& view, const Service& service) {
   return most;
 }
 
-ServiceStanding standing_of(const View& view, const ServicePtr& service) {
-  ServiceStanding standing{service, count_tasks(view, *service)};
+ServiceStanding standing_of(const View& view, const TaskCounter& counter, const ServicePtr& service) {
+  ServiceStanding standing{service, counter.count(*service)};
   count_outdated(view, *service, standing);
   standing.images = count_images(view, *service);
   const ServiceSpec& spec = service->spec();
@@ -176,7 +176,7 @@ Result<WhySubject> service_subject(const View& view, const std::string& typed) {
   if (!service) return service.refusal();
   WhySubject subject = subject_for(view, Aggregate::service, **service);
   subject.known.push_back((*service)->spec_version());
-  subject.services.push_back(standing_of(view, *service));
+  subject.services.push_back(standing_of(view, TaskCounter{view}, *service));
   for (const TaskPtr& task : view.tasks_on_node({})) {
     const bool waits = task->status().state() == TASK_PENDING && !task->status().error().empty();
     if (task->service_id() != subject.id || !waits) continue;
@@ -247,8 +247,9 @@ Result<WhySubject> stack_in_view(const View& view, const std::string& name) {
     subject.last = std::max(subject.last, changed);
     return true;
   };
+  const TaskCounter counter{view};
   for (const ServicePtr& service : view.services())
-    if (add(*service, service->spec_version())) subject.services.push_back(standing_of(view, service));
+    if (add(*service, service->spec_version())) subject.services.push_back(standing_of(view, counter, service));
   for (const NetworkPtr& network : view.networks()) add(*network, network->revision());
   for (const FilePtr& secret : view.secrets()) add(*secret, secret->revision());
   for (const FilePtr& config : view.configs()) add(*config, config->revision());

@@ -16,12 +16,6 @@ bool is_desired(const TaskProgress& task) {
   return task.desired == TASK_RUNNING || (task.desired == TASK_COMPLETE && task.state != TASK_COMPLETE);
 }
 
-bool is_running(const View& view, const TaskProgress& task) {
-  if (task.state != TASK_RUNNING) return false;
-  const NodePtr node = view.node(task.node_id);
-  return !node || node->status().state() != NodeStatus::DOWN;
-}
-
 // For the last task of a node that has no wanted one.
 bool leaves_a_gap(const View& view, const TaskProgress& task) {
   if (task.desired == TASK_REMOVE || task.state == TASK_COMPLETE) return false;
@@ -67,26 +61,31 @@ std::string task_name_for_people(const View& view, const std::string& id) {
 
 }  // namespace
 
-ServiceCounts count_tasks(const View& view, const Service& service) {
+TaskCounter::TaskCounter(const View& view) : view_{view} {
+  for (const NodePtr& node : view.nodes())
+    if (node->status().state() == NodeStatus::DOWN) down_nodes_.insert(node->id());
+}
+
+ServiceCounts TaskCounter::count(const Service& service) const {
   const bool job = service::is_job(service.spec());
   ServiceCounts counts;
   std::uint64_t desired_tasks = 0;
   bool needs_slots = false;  // a task was given up: it may have completed beside its replacement, or have none
-  std::vector<TaskProgress> tasks = view.progress_in_service(service.id());
+  std::vector<TaskProgress> tasks = view_.progress_in_service(service.id());
   for (const TaskProgress& task : tasks) {
     if (job && task.job_iteration != service.job_status().iteration()) continue;
-    if (is_running(view, task)) ++counts.running;
+    if (task.state == TASK_RUNNING && !down_nodes_.contains(task.node_id)) ++counts.running;
     if (job && task.state == TASK_COMPLETE) ++counts.completed;
     needs_slots |=
         job && task.desired != TASK_COMPLETE && (task.state == TASK_COMPLETE || service.spec().has_global_job());
     if (is_desired(task)) ++desired_tasks;
   }
   if (needs_slots) {
-    const JobRun::Slots slots = count_slots(view, service);
+    const JobRun::Slots slots = count_slots(view_, service);
     counts.completed = slots.completed;
     desired_tasks += slots.failed;  // clients take desired plus completed for the size of a global job
   }
-  counts.desired = service.spec().has_global() ? count_expected_nodes(view, std::move(tasks))
+  counts.desired = service.spec().has_global() ? count_expected_nodes(view_, std::move(tasks))
                                                : desired_of(service.spec(), desired_tasks);
   return counts;
 }

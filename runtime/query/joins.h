@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "events/base/id_map.h"
 #include "events/views/view.h"
 
 namespace skein {
@@ -14,7 +15,15 @@ struct ServiceCounts {
 // Source: swarmkit manager/controlapi/service.go ListServiceStatuses. Jobs count their current iteration only. A task
 // on a node that is down does not count as running; Docker counts it and shows "4/3". A node on which the task of a
 // global service has failed counts as desired; Docker leaves it out and shows "2/2" for three nodes.
-ServiceCounts count_tasks(const View& view, const Service& service);
+class TaskCounter {
+ public:
+  explicit TaskCounter(const View& view);  // reads all nodes, so use one for all services; `view` must not change
+  ServiceCounts count(const Service& service) const;
+
+ private:
+  const View& view_;
+  IdSet down_nodes_;
+};
 
 struct JoinedTask {
   TaskPtr task;

@@ -118,8 +118,9 @@ void see_tasks(const View& view, QueryResult& result, const control::Question& q
 
 void see_services(const View& view, QueryResult& result, const control::Question& question) {
   result.services = chosen_states<Service>(view, result, Aggregate::service, question.typed());
+  const TaskCounter counter{view};
   for (const ServicePtr& service : result.services) {
-    const ServiceCounts counted = count_tasks(view, *service);
+    const ServiceCounts counted = counter.count(*service);
     control::ServiceCounts& counts = result.counts.emplace_back();
     counts.set_service_id(service->id());
     counts.set_running(counted.running);

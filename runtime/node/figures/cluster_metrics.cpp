@@ -109,7 +109,8 @@ std::string cluster_metrics_text(Gateway& gateway) {
   Term term;
   gateway.read([&](const View& view) {
     term = view.term();
-    for (const ServicePtr& each : view.services()) services.push_back({each, count_tasks(view, *each)});
+    const TaskCounter counter{view};
+    for (const ServicePtr& each : view.services()) services.push_back({each, counter.count(*each)});
   });
   GaugeFamilies out;
   add_consensus_metrics(gateway, term, out);
