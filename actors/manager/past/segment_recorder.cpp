@@ -33,7 +33,7 @@ void SegmentRecorder::add_object(std::string_view key, const std::string& id, co
 }
 
 void SegmentRecorder::add_node_of(const Task& task, const View& view) {
-  if (task.node_id().empty() || !nodes_.insert(task.node_id()).second) return;
+  if (task.node_id().empty() || !nodes_.insert(plan::InlineId{task.node_id()}).second) return;
   const NodePtr node = view.node(task.node_id());
   add_object("node", task.node_id(), node ? node->description().hostname() : "");
 }

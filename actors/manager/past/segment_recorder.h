@@ -6,12 +6,15 @@
 // microsecond for each record, and for each step one copy of the states that it changed.
 // Threads: one, the owner of the View.
 #pragma once
+#include <absl/container/flat_hash_set.h>
+
 #include <cstddef>
 #include <optional>
 #include <unordered_set>
 #include <vector>
 
 #include "actors/base/messages.h"
+#include "actors/plan/network/inline_bytes.h"
 #include "events/store/lmdb/segment_store.h"
 #include "events/store/merkle.h"
 #include "events/views/changed_ids.h"
@@ -31,6 +34,8 @@ class SegmentRecorder {
   std::optional<Segment> take(const FoldedRecord& folded, const View& view);
 
  private:
+  using NodeIds = absl::flat_hash_set<plan::InlineId, plan::InlineIdHash, plan::InlineIdEqual>;  // for look-up only
+
   void add(std::string_view key, std::string_view value) { add(term_of(key, value)); }
   void add(Term32 term);
   void add_object(std::string_view key, const std::string& id, const std::string& name);
@@ -51,11 +56,11 @@ class SegmentRecorder {
   ChangedIds changed_;  // since the last step
   std::vector<Step> steps_;
   std::vector<Term32> terms_;
-  NumberIndex term_places_;                // in terms_, with each term as its own hash
-  std::unordered_set<std::string> nodes_;  // whose names are among the terms
-  std::unordered_set<SpecPtr> specs_;      // of tasks, likewise
-  RootHasher tree_;                        // over the segment's records
-  bool recording_;                         // all records since the start of the segment were seen
+  NumberIndex term_places_;            // in terms_, with each term as its own hash
+  NodeIds nodes_;                      // whose names are among the terms
+  std::unordered_set<SpecPtr> specs_;  // of tasks, likewise
+  RootHasher tree_;                    // over the segment's records
+  bool recording_;                     // all records since the start of the segment were seen
   bool needs_whole_;
   std::size_t changed_since_whole_ = 0;
 };
