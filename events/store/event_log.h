@@ -160,8 +160,8 @@ class EventLog {
   virtual Result<void> verify_files() const { return {}; }
   virtual DiskUsage usage() const { return {}; }
 
-  // What is durable may not lie yet where it is to stay. Asked after an append, by whoever appended; true: call
-  // settle() soon, on a thread beside. An append does it by itself, and takes longer, if nobody does.
+  // What is durable may not lie yet where it is to stay. True: call settle() soon, on another thread. An append
+  // does it by itself, and takes longer, if nobody does. Both may be called during an append.
   virtual bool unsettled() const { return false; }
   virtual void settle() {}
 };

@@ -51,7 +51,9 @@ class Journal {
   Result<void> append(std::string_view content, bool erasable = false);
   Mark mark() const { return mark_; }
 
-  std::size_t used() const { return mark_.end - released_; }  // bytes
+  std::size_t used() const { return used_up_to(mark_); }  // bytes
+  // Any thread. REQUIRES: nothing after `mark` is released.
+  std::size_t used_up_to(const Mark& mark) const { return mark.end - released_; }
 
   void release(const Mark& upto) { released_ = upto.end; }
   Result<void> clear();  // overwrites the old entries with zeros. REQUIRES: all are released

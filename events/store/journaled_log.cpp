@@ -223,7 +223,10 @@ bool JournaledLog::is_due() const {
   return due_;
 }
 
-bool JournaledLog::unsettled() const { return journal_->used() >= kSettleBytes; }
+bool JournaledLog::unsettled() const {
+  const std::lock_guard lock{mutex_};
+  return journal_->used_up_to(pending_.mark) >= kSettleBytes;
+}
 
 Result<void> JournaledLog::drop_before(LogIndex first) {
   if (auto up = take_up(); !up) return up;

@@ -14,7 +14,7 @@
 // Taking up is due (unsettled) once the journal is half full; nothing happens by time, so an idle log wakes nobody.
 // If it fails, appends try it again first and are refused with its refusal. After a failed write to the journal every
 // append is refused until the log is opened again.
-// Threads: as EventLog and LmdbLog; settle() beside append. Errors: as EventLog.
+// Threads: as EventLog and LmdbLog; unsettled() and settle() beside append. Errors: as EventLog.
 #pragma once
 #include <deque>
 #include <map>

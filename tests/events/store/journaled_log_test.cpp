@@ -373,7 +373,10 @@ TEST_F(JournaledLogTest, ReadersSeeOneLogWhileWhatIsPendingMoves) {
   std::thread one{look};
   std::thread two{look};
   std::thread settler{[&] {
-    while (!done) log->settle();
+    while (!done) {
+      if (log->unsettled()) ++wrong;  // each truncation empties the journal
+      log->settle();
+    }
   }};
   for (int round = 0; round < 400 || reads < 20; ++round) {
     const LogPosition before = maker.last();
