@@ -30,14 +30,14 @@ TaskPtr newest_failure_of(const View& view, const TaskCounter& counter, const Se
 }
 
 TaskPtr failure_behind(const View& view, const std::string& kind, const Reasons& reasons) {
-  const TaskCounter counter{view};
   if (const TaskPtr task = kind == "task" ? view.task(reasons.id) : nullptr) {
     const TaskPtr failed = has_failed(task->status()) ? task : view.task(task->replaces());
     return failed && has_failed(failed->status()) ? failed : nullptr;
   }
   if (const ServicePtr service = kind == "service" ? view.service(reasons.id) : nullptr)
-    return newest_failure_of(view, counter, *service);
+    return newest_failure_of(view, TaskCounter{view}, *service);
   if (kind != "stack") return nullptr;
+  const TaskCounter counter{view};
   for (const ServicePtr& service : view.services())
     if (stack_in_labels(service->spec().labels()) == reasons.name)
       if (TaskPtr failed = newest_failure_of(view, counter, *service)) return failed;

@@ -20,10 +20,10 @@ struct CountedService {
 
 std::vector<CountedService> select_services(const View& view, const ObjectFilter& filter, bool count) {
   std::vector<CountedService> out;
-  const TaskCounter counter{view};
+  const std::optional<TaskCounter> counter = count ? std::make_optional<TaskCounter>(view) : std::nullopt;
   for (const Object& each : filter.select(view)) {
     const ServicePtr service = each.as<Service>();
-    out.push_back({service, count ? counter.count(*service) : ServiceCounts{}});
+    out.push_back({service, counter ? counter->count(*service) : ServiceCounts{}});
   }
   return out;
 }
