@@ -17,7 +17,7 @@ TEST_F(ProblemWatchTest, ATaskOnANodeThatIsDownDoesNotRun) {
   const auto set_node = [this](NodeStatus::State state) {
     event("node").mutable_node_status_changed()->mutable_status()->set_state(state);
     commit();
-    watch.mark_delayed();  // as when a user asks
+    if (state == NodeStatus::DOWN) watch.mark_delayed();  // as when a user asks
     pass(1);
   };
   event("node").mutable_node_joined()->mutable_description()->set_hostname("node4");
@@ -99,7 +99,7 @@ TEST_F(ProblemWatchTest, AGlobalServiceMissesATaskOnlyOnANodeThatCouldRunIt) {
     event("node").mutable_node_status_changed()->mutable_status()->set_state(state);
     event("node").mutable_node_spec_changed()->mutable_spec()->set_availability(availability);
     commit();
-    watch.mark_delayed();
+    if (state == NodeStatus::DOWN) watch.mark_delayed();
     pass(1);
     return present();
   };
