@@ -8,7 +8,7 @@
 namespace skein::plan {
 namespace {
 
-// A problem that is found this late is still logged 30 s after it began (problem_book.cpp).
+// Leaves the 10 s for which ProblemBook must know a problem, so that it can be logged 30 s after it began.
 constexpr std::int64_t kLookDelay_ns = 20 * kSecondNs;
 
 }  // namespace
@@ -62,7 +62,7 @@ void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {
   }
 }
 
-// Services in the book do not wait: their problem may get worse, or come back before its end is logged.
+// Services with a present or logged problem are marked at once: it may get worse, or recur before its end is logged.
 void ProblemWatch::note_failover(std::int64_t now_ns) {
   if (failover_check_ns_ == 0) failover_check_ns_ = now_ns + kLookDelay_ns;
   for (const std::string& id : book_.object_ids())
