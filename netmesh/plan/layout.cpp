@@ -136,8 +136,8 @@ class LayingOut {
     const Overlay* ingress = index_.ingress();
     if (ingress != nullptr && !is_possible(*ingress)) ingress = nullptr;
     BackendsByPort ports = port_table(tasks_, memory_, ingress == nullptr, layout_.problems);
+    const Ipv4 entry = ingress == nullptr ? Ipv4{} : egress_address(overlay_space(ingress->network->id()));
     if (ingress != nullptr) {
-      const Ipv4 entry = egress_address(overlay_space(ingress->network->id()));
       const ContainersByPort held = standalone_ports(tasks_, memory_);
       for (const auto& [port, group] : ingress_ports_) {
         if (const auto holder = held.find(port); holder != held.end()) {
@@ -156,6 +156,7 @@ class LayingOut {
     raise_neighbour_limits(space);
     layout_.relayed = relayed_ports(ports);
     space.rules = node_rules(bridges, ports, {vxlan_port(false), vxlan_port(true)});
+    if (!entry.none()) drop_late_answers(space.rules, entry);
     if (facts_.transit != Transit::allowed) keep_ports_on_their_links(space.rules, bridges, ports, facts_.uplinks);
     if (facts_.transit == Transit::dropped_by_own_table) drop_transit(space.rules, bridges);
     space.rules6 = node_rules6(bridges);

@@ -129,13 +129,14 @@ EchoClient::EchoClient(Lab& lab, const std::string& netns_path, const std::strin
 
 EchoClient::~EchoClient() { ::close(socket_); }
 
+bool EchoClient::send() {
+  error_ = ::send(socket_, "?", 1, MSG_NOSIGNAL) == 1 ? 0 : errno;
+  return error_ == 0;
+}
+
 std::string EchoClient::ask() {
   std::array<char, 256> answer{};
-  error_ = 0;
-  if (::send(socket_, "?", 1, MSG_NOSIGNAL) != 1) {
-    error_ = errno;
-    return {};
-  }
+  if (!send()) return {};
   const ssize_t n = ::recv(socket_, answer.data(), answer.size(), 0);
   if (n < 0) error_ = errno;
   return n > 0 ? std::string{answer.data(), static_cast<std::size_t>(n)} : std::string{};

@@ -47,6 +47,7 @@ class EchoClient {
 
   int error() const { return error_; }  // errno of the connect or the last ask, 0: fine
   std::string ask();                    // "" when there is no answer
+  bool send();                          // a question, without waiting for the answer
 
  private:
   int socket_ = -1;

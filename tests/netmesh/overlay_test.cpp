@@ -261,6 +261,24 @@ TEST_P(OverlayTest, DatagramsReachTheNextTaskAfterATimeWithoutAny) {
   });
 }
 
+TEST_P(OverlayTest, ALateAnswerDoesNotKeepAClientFromThePortsNextOwner) {
+  in_swarm([](Lab& lab, SwarmLab& swarm) {
+    constexpr std::uint16_t kClientPort = 4000;
+    for (const int number : {12, 13}) swarm.serve(number, false);
+    swarm.apply();
+    EchoClient client{lab, "", swarm.node_address(1), 5353, PortConfig::UDP, kClientPort};
+    {
+      const Web web{lab, swarm};
+      ASSERT_EQ(client.ask(), "t11 10.9.1.100");
+    }
+    swarm.unpublish(5353);
+    swarm.apply();
+    ASSERT_TRUE((EchoClient{lab, swarm.netns(11), kClientAddress, kClientPort, PortConfig::UDP, 53}.send()));
+    const EchoServer program{lab, swarm.node_netns(1), "program", 5353, PortConfig::UDP};
+    for (int i = 0; i < 2; ++i) EXPECT_EQ(client.ask(), "program 10.9.1.100");
+  });
+}
+
 TEST_P(OverlayTest, NamesAreAnsweredInsideAndForwardedOutside) {
   in_swarm([](Lab& lab, SwarmLab& swarm) {
     swarm.add_service("rr", {1}, false);

@@ -191,6 +191,14 @@ void SwarmLab::publish(const std::string& service, std::uint32_t published, std:
   }
 }
 
+void SwarmLab::unpublish(std::uint32_t published) {
+  const auto has_it = [published](const PortConfig& port) { return port.published_port() == published; };
+  for (MeshService& service : *state_.mutable_services()) {
+    auto& ports = *service.mutable_ports();
+    ports.erase(std::remove_if(ports.begin(), ports.end(), has_it), ports.end());
+  }
+}
+
 void SwarmLab::add_task(int node, int number, const std::string& service) {
   home_[number] = node;
   MeshTask& task = *state_.add_tasks();

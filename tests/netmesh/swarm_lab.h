@@ -30,6 +30,7 @@ class SwarmLab {
   MeshService& add_service(const std::string& name, const std::vector<int>& networks, bool vip = true);
   void publish(const std::string& service, std::uint32_t published, std::uint32_t target,
                PortConfig::Protocol protocol);
+  void unpublish(std::uint32_t published);
   // Its addresses end in its number on each of its service's networks; the ingress network comes first if it has ports.
   // A later task has them again if its number is higher by kNextLife.
   void add_task(int node, int number, const std::string& service);

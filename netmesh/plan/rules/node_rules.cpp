@@ -164,6 +164,13 @@ void keep_ports_on_their_links(RuleSet& rules, const std::vector<BridgeNetwork>&
   }
 }
 
+void drop_late_answers(RuleSet& rules, Ipv4 entry) {
+  auto& forward = rules.chains["forward"];
+  forward.insert(forward.begin(), rule(match(meta("l4proto"), protocol_number(PortConfig::UDP)),
+                                       match(field("ip", "saddr"), entry.text()), match(ct("state"), "new", "in"),
+                                       match(meta("iifname"), kBridgeLink), verdict("drop")));
+}
+
 // Packets into a bridge have been judged by the rules before.
 void drop_transit(RuleSet& rules, const std::vector<BridgeNetwork>& bridges) {
   auto& forward = rules.chains["forward"];

@@ -25,6 +25,9 @@ RuleSet node_rules(const std::vector<BridgeNetwork>& bridges, const BackendsByPo
 // from the node's other networks.
 void keep_ports_on_their_links(RuleSet& rules, const std::vector<BridgeNetwork>& bridges, const BackendsByPort& ports,
                                const std::map<std::string, Subnet>& uplinks);
+// `entry`: the ingress namespace's address on docker_gwbridge. It begins no UDP flow, so such a datagram is an answer
+// whose conntrack entry was deleted. Masqueraded, it would lead all further datagrams of its client to that namespace.
+void drop_late_answers(RuleSet& rules, Ipv4 entry);
 // Drops forwarded packets that neither come from a bridge nor go to one.
 void drop_transit(RuleSet& rules, const std::vector<BridgeNetwork>& bridges);
 
