@@ -17,8 +17,22 @@ constexpr std::chrono::milliseconds kAdviceStep{50};
 constexpr int kAdviceStepsMax = 20;
 constexpr int kAdviceQuestionsMax = 300;              // five minutes
 constexpr std::chrono::minutes kLastTransferTime{5};  // after the manager has stopped naming this node
+// A node that can reach no other one excludes this many senders that work.
+constexpr int kSendersMax = 2;
 
 std::chrono::milliseconds advice_pause(int question) { return std::min(question, kAdviceStepsMax) * kAdviceStep; }
+
+wire::ImageQuestion image_question(wire::ImageQuestion::Kind kind, const std::string& reference) {
+  wire::ImageQuestion question;
+  question.set_kind(kind);
+  question.set_reference(reference);
+  return question;
+}
+
+std::vector<wire::ManagerAddress> managers_by_id(NodeFile file) {
+  std::ranges::sort(file.managers, {}, [](const wire::ManagerAddress& each) { return each.node_id(); });
+  return std::move(file.managers);
+}
 
 }  // namespace
 
@@ -36,25 +50,24 @@ Result<void> ImageExchange::get(const std::string& reference, const Pull& pull, 
 }
 
 Result<void> ImageExchange::follow_advice(const std::string& reference, const Pull& pull, const std::stop_token& stop) {
-  ImageClient::Locate manager;
-  wire::ImageQuestion question;
-  question.set_reference(reference);
-  const wire::ImageAdvice advice = wait_for_advice(manager, question, stop);
-  if (!advice.offer()) return pull();
-  const bool is_from_node = advice.step() == wire::ImageAdvice::FETCH;
-  Result<void> got = is_from_node ? fetch(reference, advice, stop) : pull();
-  if (!got && is_from_node && stop.stop_requested()) return got;  // a report would exclude a sender that works
-  question.set_kind(got ? wire::ImageQuestion::HAVE : wire::ImageQuestion::FAILED);
-  if (got) question.set_port(owner_.call([&] { return offer(reference); }));
-  (void)ask(manager, question);
-  if (got || !is_from_node) return got;
-  spdlog::warn("images: cannot fetch from another node, asking the registry image={:?} node={} error={:?}", reference,
-               advice.node_id(), got.refusal().text);
+  Adviser manager;
+  for (int senders = 0; senders < kSendersMax; ++senders) {
+    const wire::ImageAdvice advice = wait_for_advice(manager, reference, stop);
+    if (!advice.offer()) break;
+    const bool is_from_node = advice.step() == wire::ImageAdvice::FETCH;
+    Result<void> got = is_from_node ? fetch(reference, advice, stop) : pull();
+    if (!got && is_from_node && stop.stop_requested()) return got;  // a report would exclude a sender that works
+    got ? report_image(manager, reference) : report_failure(manager, reference, advice.node_id());
+    if (got || !is_from_node) return got;
+    spdlog::warn("images: cannot fetch from another node image={:?} node={} error={:?}", reference, advice.node_id(),
+                 got.refusal().text);
+  }
   return pull();
 }
 
-wire::ImageAdvice ImageExchange::wait_for_advice(ImageClient::Locate& manager, const wire::ImageQuestion& question,
+wire::ImageAdvice ImageExchange::wait_for_advice(Adviser& manager, const std::string& reference,
                                                  const std::stop_token& stop) {
+  const wire::ImageQuestion question = image_question(wire::ImageQuestion::WHERE, reference);
   for (int asked = 1; asked <= kAdviceQuestionsMax && !stop.stop_requested(); ++asked) {
     const Result<wire::ImageAdvice> advice = ask(manager, question);
     if (!advice && advice.refusal().code != Errc::exhausted) break;
@@ -64,22 +77,41 @@ wire::ImageAdvice ImageExchange::wait_for_advice(ImageClient::Locate& manager, c
   return {};
 }
 
+// The other managers get the report too, because nodes ask the next one when this one fails.
+void ImageExchange::report_image(Adviser& manager, const std::string& reference) {
+  wire::ImageQuestion report = image_question(wire::ImageQuestion::HAVE, reference);
+  report.set_port(owner_.call([&] { return offer(reference); }));
+  (void)ask(manager, report);
+  if (report.port() == 0) return;
+  for (const wire::ManagerAddress& other : managers_by_id(parts_.file()))
+    if (other.node_id() != manager.node_id)
+      reporter_.post([this, report, locate = adviser_at(other).locate] {
+        if (!gate_.is_closed()) (void)locate(report);
+      });
+}
+
+void ImageExchange::report_failure(Adviser& manager, const std::string& reference, const std::string& sender_id) {
+  wire::ImageQuestion report = image_question(wire::ImageQuestion::FAILED, reference);
+  report.set_node_id(sender_id);
+  (void)ask(manager, report);
+}
+
+ImageExchange::Adviser ImageExchange::adviser_at(const wire::ManagerAddress& manager) {
+  const std::shared_ptr<const Credentials> mine = parts_.credentials();
+  if (manager.node_id() != mine->self.node_id) return {manager.node_id(), client_.locator(manager.addr(), *mine)};
+  return {manager.node_id(),
+          [this, mine](const wire::ImageQuestion& it) { return parts_.own_manager.locate(mine->self.node_id, it); }};
+}
+
 // All nodes ask the managers in the same order, so one of them knows about all.
-Result<wire::ImageAdvice> ImageExchange::ask(ImageClient::Locate& manager, const wire::ImageQuestion& question) {
-  Result<wire::ImageAdvice> advice = manager ? manager(question) : Refusal{Errc::unavailable, "no manager is known"};
+Result<wire::ImageAdvice> ImageExchange::ask(Adviser& manager, const wire::ImageQuestion& question) {
+  Result<wire::ImageAdvice> advice =
+      manager.locate ? manager.locate(question) : Refusal{Errc::unavailable, "no manager is known"};
   const auto is_answered = [&advice] { return advice || advice.refusal().code != Errc::unavailable; };
   if (is_answered()) return advice;
-  std::vector<wire::ManagerAddress> managers = parts_.file().managers;
-  std::ranges::sort(managers, {}, [](const wire::ManagerAddress& each) { return each.node_id(); });
-  const std::shared_ptr<const Credentials> mine = parts_.credentials();
-  for (const wire::ManagerAddress& each : managers) {
-    if (each.node_id() == mine->self.node_id)
-      manager = [this, mine](const wire::ImageQuestion& it) {
-        return parts_.own_manager.locate(mine->self.node_id, it);
-      };
-    else
-      manager = client_.locator(each.addr(), *mine);
-    advice = manager(question);
+  for (const wire::ManagerAddress& each : managers_by_id(parts_.file())) {
+    manager = adviser_at(each);
+    advice = manager.locate(question);
     if (is_answered()) break;
   }
   return advice;
@@ -147,11 +179,9 @@ std::shared_ptr<const void> ImageExchange::yield_port() {
 
 Result<std::string> ImageExchange::find_for(const std::string& node_id, const std::string& reference) {
   if (!offered_.get()->contains(reference)) return Refusal{Errc::not_found, "this node does not offer " + reference};
-  wire::ImageQuestion question;
-  question.set_kind(wire::ImageQuestion::MAY_SEND);
-  question.set_reference(reference);
+  wire::ImageQuestion question = image_question(wire::ImageQuestion::MAY_SEND, reference);
   question.set_node_id(node_id);
-  ImageClient::Locate manager;
+  Adviser manager;
   if (const Result<wire::ImageAdvice> may = ask(manager, question); !may) return may.refusal();
   const Result<Image> image = parts_.images.find(reference);
   return image ? Result<std::string>{image->id} : image.refusal();

@@ -1,6 +1,6 @@
 // ImageExchange: gets the image of a task from where a manager advises (image_tracker.h), and then offers it to others.
 //
-// Only for names with a digest, which proves what another node sends. If anything fails, the registry is asked. A
+// Only for names with a digest, which proves what another node sends. If two senders fail, the registry is asked. A
 // worker listens on its swarm port only while it offers an image, and asks a manager about each caller.
 // References outlive this object. Threads: any at once; get() blocks.
 #pragma once
@@ -43,14 +43,21 @@ class ImageExchange final : private ImageProvider {
   void stop();
 
  private:
+  struct Adviser {  // a manager
+    std::string node_id;
+    ImageClient::Locate locate;
+  };
+
   Result<std::string> find_for(const std::string& node_id, const std::string& reference) override;
   Result<void> send(const std::string& reference, const std::set<std::string>& layers_there,
                     const std::function<bool(std::string_view)>& sink) override;
 
+  Adviser adviser_at(const wire::ManagerAddress& manager);
   // Sets `manager` to the first that answers, unless it is set and still does.
-  Result<wire::ImageAdvice> ask(ImageClient::Locate& manager, const wire::ImageQuestion& question);
-  wire::ImageAdvice wait_for_advice(ImageClient::Locate& manager, const wire::ImageQuestion& question,
-                                    const std::stop_token& stop);
+  Result<wire::ImageAdvice> ask(Adviser& manager, const wire::ImageQuestion& question);
+  wire::ImageAdvice wait_for_advice(Adviser& manager, const std::string& reference, const std::stop_token& stop);
+  void report_image(Adviser& manager, const std::string& reference);
+  void report_failure(Adviser& manager, const std::string& reference, const std::string& sender_id);
   Result<void> follow_advice(const std::string& reference, const Pull& pull, const std::stop_token& stop);
   Result<void> fetch(const std::string& reference, const wire::ImageAdvice& advice, const std::stop_token& stop);
   std::uint32_t offer(const std::string& reference);  // on owner_. The port; 0: it cannot be opened
@@ -65,6 +72,7 @@ class ImageExchange final : private ImageProvider {
   std::weak_ptr<const void> port_yielded_;
   std::unique_ptr<WireServer> server_;
   WorkPool owner_{1};
+  WorkPool reporter_{1};  // so that no task waits for a manager that cannot be reached
 };
 
 }  // namespace skein

@@ -49,9 +49,10 @@ void ImageTracker::has(const std::string& image, const std::string& node_id, con
   state.holders[node_id] = {addr, now + kOfferTime};
 }
 
-void ImageTracker::failed(const std::string& image, const std::string& node_id, Time now) {
+void ImageTracker::failed(const std::string& image, const std::string& node_id, const std::string& source, Time now) {
   Known& state = known(image, now);
-  if (const auto receiver = state.receivers.extract(node_id)) state.holders.erase(receiver.mapped().source);
+  state.receivers.erase(node_id);
+  state.holders.erase(source);
   if (state.holders.empty()) state.registry_until = now + kPatience;
 }
 

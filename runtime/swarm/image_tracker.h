@@ -24,7 +24,8 @@ class ImageTracker {
   wire::ImageAdvice ask(const std::string& image, const std::string& node_id, Time now);
   // `addr`: where it offers the image.
   void has(const std::string& image, const std::string& node_id, const std::string& addr, Time now);
-  void failed(const std::string& image, const std::string& node_id, Time now);
+  // `source`: a node, which another manager may have named; empty: the registry.
+  void failed(const std::string& image, const std::string& node_id, const std::string& source, Time now);
   std::string puller(const std::string& image, Time now);                       // empty: no node is pulling it
   void forget(const std::string& image, const std::string& node_id, Time now);  // for an unreachable node
   std::size_t images() const { return images_.size(); }

@@ -112,7 +112,8 @@ Result<wire::ImageAdvice> SharedImages::locate(const std::string& node_id, const
     const auto now = std::chrono::steady_clock::now();
     const bool has_it = question.kind() == wire::ImageQuestion::HAVE;
     const std::string addr = has_it ? address_with_port(*need->node, question.port()) : std::string{};
-    addr.empty() ? tracker_.failed(image, node_id, now) : tracker_.has(image, node_id, addr, now);
+    addr.empty() ? tracker_.failed(image, node_id, question.node_id(), now) : tracker_.has(image, node_id, addr, now);
+    if (!addr.empty()) spdlog::debug("images: offered by a node image={:?} node={}", image, node_id);
     return wire::ImageAdvice{};
   });
 }

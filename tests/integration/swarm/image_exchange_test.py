@@ -21,12 +21,16 @@ def listens(node):
     return ":2377 " in inside(node, "ss", "-ltn")
 
 
+def node_id(node):
+    return node.get("/info")["Swarm"]["NodeID"]
+
+
 class ImageExchangeTest(unittest.TestCase):
-    def form(self, workers):
+    def form(self, workers, *flags):
         """The registry is on the manager's machine, which runs no tasks and keeps no images."""
         self.lab = lab = Lab()
         self.addCleanup(lab.clean)
-        self.manager, *self.workers = [lab.host(flags=["--insecure-registry", REGISTRY]).start(wait=False)
+        self.manager, *self.workers = [lab.host(flags=["--insecure-registry", REGISTRY, *flags]).start(wait=False)
                                        for _ in range(1 + workers)]
         for node in lab.daemons:
             wait_until(node.is_ready, node.log)
@@ -140,6 +144,44 @@ class ImageExchangeTest(unittest.TestCase):
         self.assertEqual(self.manager.log().count("not waiting for an unreachable node"), 2)
         self.assertNotIn("cannot fetch from another node", late.log())
         self.assertEqual(self.pulls(image_id), 2)
+
+    def test_a_node_tries_a_second_sender(self):
+        self.form(3)
+        late, *senders = self.workers
+        image, image_id = self.push("one")
+        self.manager.docker("node", "update", "--availability", "pause", late.name)
+        self.manager.create("shop", "--mode", "global", image=image)
+        self.manager.wait_running("shop", 2, 60)
+        inside(min(senders, key=node_id), "nft",
+               "add table ip wall; add chain ip wall in {type filter hook input priority 0;}; "
+               "add rule ip wall in tcp dport 2377 reject with tcp reset")
+        self.manager.docker("node", "update", "--availability", "active", late.name)
+        self.manager.wait_running("shop", 3, 60)
+        self.assertIn("cannot fetch from another node", late.log())
+        self.assertEqual(self.pulls(image_id), 1)
+
+    def test_the_next_manager_knows_the_senders(self):
+        self.form(4, "--debug")
+        sender, late, *promoted = self.workers
+        for node in promoted:
+            self.manager.docker("node", "promote", node.name)
+            wait_until(lambda name=node.name: self.manager.nodes()[name][2] == "Reachable", "the promotion")
+        for node in (late, *promoted):
+            self.manager.docker("node", "update", "--availability", "pause", node.name)
+        for node in self.lab.daemons:
+            wait_until(lambda it=node: len(it.get("/info")["Swarm"]["RemoteManagers"]) == 3, "it knows all managers")
+        image, image_id = self.push("one")
+        self.manager.create("shop", "--mode", "global", image=image)
+        self.manager.wait_running("shop", 1, 60)
+        managers = sorted([self.manager, *promoted], key=node_id)
+        wait_until(lambda: all("images: offered by a node" in node.log() for node in managers), "its reports")
+        asked_first, survivor, _ = managers
+        asked_first.kill()
+        wait_until(lambda: survivor.docker("node", "update", "--availability", "active", late.name, status=None),
+                   "a leader")
+        wait_until(lambda: late.docker("ps", "-q"), "its task", 60)
+        self.assertIn("node=" + node_id(sender), late.log())
+        self.assertEqual(self.pulls(image_id), 1)
 
     def test_a_node_pulls_if_the_disk_of_its_sender_hangs(self):
         self.form(2)

@@ -65,7 +65,7 @@ TEST_F(ImageTrackerTest, OneOtherNodePullsInsteadOfAForgottenOne) {
 
 TEST_F(ImageTrackerTest, AfterAFailedPullNobodyWaits) {
   EXPECT_EQ(ask("a"), "registry");
-  tracker.failed("image", "a", now);
+  tracker.failed("image", "a", "", now);
   EXPECT_EQ(ask("b"), "registry");
   EXPECT_EQ(ask("c"), "registry");
 }
@@ -74,11 +74,19 @@ TEST_F(ImageTrackerTest, ASourceThatFailsIsNotNamedAgain) {
   has("a");
   has("b");
   ASSERT_EQ(ask("c"), "a");
-  tracker.failed("image", "c", now);
+  tracker.failed("image", "c", "a", now);
   EXPECT_EQ(ask("d"), "b");
   EXPECT_EQ(ask("e"), "b");
-  tracker.failed("image", "d", now);
+  tracker.failed("image", "d", "b", now);
   EXPECT_EQ(ask("f"), "registry");
+}
+
+TEST_F(ImageTrackerTest, ASourceThatAnotherManagerNamedIsNotNamedAgain) {
+  has("a");
+  has("b");
+  tracker.failed("image", "c", "a", now);
+  EXPECT_EQ(ask("c"), "b");
+  EXPECT_EQ(ask("d"), "b");
 }
 
 TEST_F(ImageTrackerTest, ForgetsOffersThatHaveEnded) {
