@@ -240,23 +240,25 @@ class ServiceCheck {
     return true;
   }
 
-  // If the task replaces one that was lost with its node, the slot has been vacant since that went down.
-  std::int64_t vacant_since_ns(const Slot& slot, const Task& coming) const {
+  // If the task replaces one that was lost with its node, the slot has been vacant since that went down. Else null.
+  NodePtr lost_node_of_predecessor(const Slot& slot, const Task& coming) const {
     for (const TaskWithSpec& entry : slot.tasks) {
       if (entry.task->id() != coming.replaces() || ended(*entry.task)) continue;
-      const NodePtr node = node_of_(entry.task->node_id());
-      if (is_known_as_down(node)) return std::min(node->down_since_ns(), coming.created_at_ns());
+      if (NodePtr node = node_of_(entry.task->node_id()); is_known_as_down(node)) return node;
     }
-    return coming.created_at_ns();
+    return nullptr;
   }
 
   void check_start(const Slot& slot, const Task& task, bool slot_runs) {
     const std::string& error = task.status().error();
     const std::int64_t since_ns = task.created_at_ns();
     if (task.status().state() <= TASK_PENDING && !error.empty() && !waited_for_service(task)) {
-      if (is_over(since_ns + (error.starts_with("no suitable node") ? kPlacingGrace_ns : kWaitingGrace_ns)))
+      const NodePtr lost = slot_runs ? nullptr : lost_node_of_predecessor(slot, task);
+      const bool is_due = error.starts_with("no suitable node") ? lost || is_over(since_ns + kPlacingGrace_ns)
+                                                                : is_over(since_ns + kWaitingGrace_ns);
+      if (is_due)
         add("service-unplaceable", slot_runs ? "a new task has no node" : "a task has no node", error,
-            slot_runs ? since_ns : vacant_since_ns(slot, task), &task);
+            lost ? std::min(lost->down_since_ns(), since_ns) : since_ns, &task);
       return;
     }
     const HealthConfig& health = service_.spec().task().container().healthcheck();

@@ -131,7 +131,9 @@ TEST_F(ProblemWatchTest, AReplacementWithoutANodeIsAProblemSinceTheOldNodeWentDo
   keeps_history = true;
   add_task();
   observe(TASK_PENDING, "no suitable node");
-  pass(18);
+  pass(1);
+  EXPECT_THAT(present(), ElementsAre("node-down", "service-unplaceable")) << "the service must not look healthy";
+  pass(17);
   ASSERT_THAT(present(), ElementsAre("node-down", "service-unplaceable"));
   EXPECT_EQ(watch.book().present().back().since_ns(), down_ns);
   EXPECT_THAT(logged, ElementsAre("+node-down", "+service-unplaceable"));
