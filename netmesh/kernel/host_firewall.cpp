@@ -77,9 +77,10 @@ Result<void> HostFirewall::edit(const std::string& program, const std::string& e
 }
 
 // firewalld removes all chains when it reloads, and fails if one that it is about to create again exists.
+// Skein's own chain is restored at once, so its absence shows a further reload, which starts the delay again.
 bool HostFirewall::may_create_user_chain(const std::string& listing) {
   const auto now = std::chrono::steady_clock::now();
-  if (user_chain_due_.load() == kNoTime) user_chain_due_ = now + kOthersReloadTime;
+  if (user_chain_due_.load() == kNoTime || !has_own_chain(listing)) user_chain_due_ = now + kOthersReloadTime;
   const bool may = !has_iptables_ || has_user_chain(listing) || now >= user_chain_due_.load();
   if (may) user_chain_due_ = kNoTime;
   return may;

@@ -1,5 +1,6 @@
 """What a node's neighbours can reach, and how Skein works beside other firewall rules."""
 import os
+import time
 import unittest
 
 import old_engine
@@ -68,6 +69,17 @@ class FirewallTest(TwoNetworks):
                      (binary("skeind"), self.node.data_root, self.node.exec_root, self.node.cgroup))
         self.assertEqual(self.on_node("iptables -S; sysctl -n net.ipv4.ip_forward"),
                          "-P INPUT ACCEPT\n-P FORWARD ACCEPT\n-P OUTPUT ACCEPT\n0\n")
+
+    def test_each_reload_of_another_firewall_has_ten_seconds_to_create_the_users_chain(self):
+        self.node.start()
+        self.serve()
+        self.on_node("nft flush ruleset")
+        wait_until(lambda: "SKEIN-FORWARD" in self.on_node("iptables -S"), "Skein's chain is back")
+        time.sleep(3)  # a part of the first reload's time
+        reloaded = time.monotonic()
+        self.on_node("nft flush ruleset")
+        wait_until(lambda: "DOCKER-USER" in self.on_node("iptables -S"), "the user's chain is back", 60)
+        self.assertGreaterEqual(time.monotonic() - reloaded, 10)
 
     def test_no_router_without_iptables_unless_it_is_wanted(self):
         os.symlink("/bin/false", os.path.join(self.node.home, "iptables"))
