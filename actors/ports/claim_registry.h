@@ -20,7 +20,7 @@ struct NodeResource {
   enum class Kind : unsigned char { volume, image, network, container };
   Kind kind = Kind::volume;
   std::string name;  // of an image or a network: its id; of a build's container: its key
-  auto operator<=>(const NodeResource&) const = default;  // NOLINT(modernize-use-nullptr)
+  auto operator<=>(const NodeResource&) const = default;
 };
 
 struct ResourceLock {
@@ -29,8 +29,8 @@ struct ResourceLock {
 };
 
 struct NetworkAddress {
-  std::string network, address;                             // without a prefix length
-  auto operator<=>(const NetworkAddress&) const = default;  // NOLINT(modernize-use-nullptr)
+  std::string network, address;  // without a prefix length
+  auto operator<=>(const NetworkAddress&) const = default;
 };
 using TakenAddresses = std::function<std::set<std::string>(const std::string& network)>;  // by others
 using AddressChooser = std::function<Result<std::vector<NetworkAddress>>(const TakenAddresses&)>;

@@ -7,7 +7,5 @@ template <class... Fs>
 struct overloaded : Fs... {
   using Fs::operator()...;
 };
-template <class... Ts>
-overloaded(Ts...) -> overloaded<Ts...>;  // clang 14 needs to be told
 
 }  // namespace skein

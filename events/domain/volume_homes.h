@@ -21,7 +21,7 @@ inline constexpr int kHomesMax = 10'000;
 
 struct Key {
   std::string volume, service;
-  auto operator<=>(const Key&) const = default;  // NOLINT(modernize-use-nullptr): the compiler compares with 0
+  auto operator<=>(const Key&) const = default;
 };
 
 const VolumeHome* find(const Cluster& state, const Key& key);                               // nullptr: there is none

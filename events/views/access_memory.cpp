@@ -1,5 +1,6 @@
 #include "events/views/access_memory.h"
 
+#include <ranges>
 #include <utility>
 
 namespace skein {
@@ -58,9 +59,7 @@ const RememberedCommand* AccessMemory::find(std::string_view command_id) const {
 }
 
 std::vector<RememberedCommand> AccessMemory::all() const {
-  std::vector<RememberedCommand> out;
-  for (const auto& [node, report] : last_) out.push_back(report);
-  return out;
+  return std::ranges::to<std::vector>(last_ | std::views::values);
 }
 
 }  // namespace skein

@@ -81,8 +81,8 @@ struct AggregateRow {
   NumberRange commands = {};
   int created_by = -1;  // the number of the event that creates an object
   int removed_by = -1;
-  int listed_as = -1;  // control::Kind; -1: cannot be listed
-  DigestKind digest = {};
+  int listed_as = -1;               // control::Kind; -1: cannot be listed
+  DigestKind digest = {};           // NOLINT(bugprone-invalid-enum-default-initialization): 0 is none
   OfEachTable<Evolve> evolve = {};  // its alternative selects the state message; none: the kind has no table
   // Set for kinds whose objects have a unique spec.name. REQUIRES: the event is `created_by`.
   const std::string& (*created_name)(const Event&) = nullptr;

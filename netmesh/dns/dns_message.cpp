@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <charconv>
 #include <memory>
 #include <string_view>
@@ -51,7 +52,7 @@ std::string name_in(const ldns_rr* record) {
 Ipv4 pointed_in(const std::string& name) {
   if (!name.ends_with(kReverse)) return {};
   const auto address = Ipv4::parse(name.substr(0, name.size() - (sizeof kReverse - 1)));
-  return address ? Ipv4{__builtin_bswap32(address->value)} : Ipv4{};
+  return address ? Ipv4{std::byteswap(address->value)} : Ipv4{};
 }
 
 // "1.0. ... .0.d.f.ip6.arpa" -> fd00::1: a digit for each half byte, the last one first

@@ -11,9 +11,9 @@ namespace {
 
 struct PeerTask {
   Ipv4 address;
-  Ipv4 node;                                          // none: this one
-  std::string six;                                    // empty: no entry
-  auto operator<=>(const PeerTask&) const = default;  // NOLINT(modernize-use-nullptr)
+  Ipv4 node;        // none: this one
+  std::string six;  // empty: no entry
+  auto operator<=>(const PeerTask&) const = default;
 };
 
 template <class Item>

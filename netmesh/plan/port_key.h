@@ -15,8 +15,8 @@ namespace skein::mesh {
 struct PortKey {
   PortConfig::Protocol protocol = PortConfig::TCP;
   std::uint16_t number = 0;
-  std::string address = {};                          // of the node, in its shortest form; empty: all, of both families
-  auto operator<=>(const PortKey&) const = default;  // NOLINT(modernize-use-nullptr): clang-tidy 14 sees a 0 here
+  std::string address = {};  // of the node, in its shortest form; empty: all, of both families
+  auto operator<=>(const PortKey&) const = default;
 };
 
 inline constexpr char kAllIpv4[] = "0.0.0.0";

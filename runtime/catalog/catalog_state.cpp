@@ -227,12 +227,14 @@ void CatalogState::sweep_topics() {
 
 std::vector<std::string> CatalogState::service_names() const {
   std::vector<std::string> names;
+  names.reserve(services_.size());
   for (const auto& [key, service] : services_) names.push_back(service.name);
   return names;
 }
 
 std::vector<const KnownNode*> CatalogState::nodes() const {
   std::vector<const KnownNode*> nodes;
+  nodes.reserve(node_ids_.size());
   for (const auto& [name, id] : node_ids_) nodes.push_back(&nodes_.at(id));
   return nodes;
 }

@@ -7,6 +7,7 @@ add_custom_command(
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
   DEPENDS ${PROJECT_SOURCE_DIR}/events/proto/control.proto)
 add_library(skein_control_wire STATIC ${stem}.cc)
+target_compile_options(skein_control_wire PRIVATE ${skein_abseil_flags})
 target_link_libraries(skein_control_wire PUBLIC skein_proto skein::grpc)
 
 skein_library(skein_control DEPS skein_control_wire skein_grpc skein_api skein_http skein_plan skein_views)

@@ -25,7 +25,8 @@ grpc::Status write_change_pages(Result<ChangeReport> report, grpc::ServerWriter<
   ChangeReport page = *std::move(report);
   std::size_t bytes = 0;
   const auto grew = [&](std::size_t more) {
-    if ((bytes += more) < kPageBytes) return;
+    bytes += more;
+    if (bytes < kPageBytes) return;
     out.Write(page);
     page.Clear();
     bytes = 0;

@@ -54,7 +54,7 @@ std::pair<uid_t, gid_t> proxy_account() {
 
 template <class Address>
 const sockaddr* as_socket_address(const Address& address) {
-  return static_cast<const sockaddr*>(static_cast<const void*>(&address));
+  return reinterpret_cast<const sockaddr*>(&address);
 }
 
 // Empty, with errno, if it fails.

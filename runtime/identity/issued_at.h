@@ -17,7 +17,7 @@ namespace skein {
 struct IssuedAt {
   Term term;
   LogIndex index;
-  auto operator<=>(const IssuedAt&) const = default;  // NOLINT(modernize-use-nullptr): clang-tidy 14 sees a 0 here
+  auto operator<=>(const IssuedAt&) const = default;
   bool noted() const { return index != LogIndex{}; }
 };
 

@@ -7,6 +7,7 @@ add_custom_command(
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
   DEPENDS ${PROJECT_SOURCE_DIR}/events/proto/volume_peers.proto)
 add_library(skein_volume_stubs STATIC ${stem}.cc)
+target_compile_options(skein_volume_stubs PRIVATE ${skein_abseil_flags})
 target_link_libraries(skein_volume_stubs PUBLIC skein_proto skein::grpc)
 
 skein_library(skein_volumes DEPS skein_volume_stubs skein_wire skein_containers skein_system skein_input OpenSSL::Crypto

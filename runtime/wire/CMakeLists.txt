@@ -10,6 +10,7 @@ foreach(name wire images heads)
   list(APPEND stubs ${stem}.cc)
 endforeach()
 add_library(skein_wire_stubs STATIC ${stubs})
+target_compile_options(skein_wire_stubs PRIVATE ${skein_abseil_flags})
 target_link_libraries(skein_wire_stubs PUBLIC skein_proto skein::grpc)
 
 skein_library(skein_wire DEPS skein_wire_stubs skein_grpc skein_identity skein_input skein_raft skein_views skein_store

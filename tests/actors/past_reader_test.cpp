@@ -115,6 +115,7 @@ TEST_F(PastReaderTest, ManyCallersShareAThreadForEachCore) {
   std::set<std::thread::id> used;
   std::vector<std::uint64_t> seen(4 * std::thread::hardware_concurrency());
   std::vector<std::thread> callers;
+  callers.reserve(seen.size());
   for (std::size_t i = 0; i < seen.size(); ++i)
     callers.emplace_back([&, i] {
       EXPECT_TRUE(past_->read_at(LogIndex{i + 1}, [&](const View& view) {

@@ -22,15 +22,15 @@ skein_python_test(kept_findings_test ${PROJECT_SOURCE_DIR}/tests/support/cases.p
   ${CMAKE_CURRENT_SOURCE_DIR}/kept_findings_test.py)
 
 # Built with the headers of the clang-tidy that loads it. Without them, cpp_lint finds the same in twice the time.
-find_program(SKEIN_CLANG_TIDY clang-tidy)
-if(SKEIN_CLANG_TIDY AND SKEIN_KIND MATCHES "release|debug")
-  file(REAL_PATH ${SKEIN_CLANG_TIDY} program)
+find_program(SKEIN_CLANG_TIDY_22 clang-tidy-22)
+if(SKEIN_CLANG_TIDY_22 AND SKEIN_KIND MATCHES "release|debug")
+  file(REAL_PATH ${SKEIN_CLANG_TIDY_22} program)
   get_filename_component(headers ${program}/../../include ABSOLUTE)
   if(EXISTS ${headers}/clang/AST/ASTConsumer.h AND EXISTS ${headers}/llvm/Support/Registry.h)
     add_library(own_declarations MODULE own_declarations.cpp)
     target_include_directories(own_declarations SYSTEM PRIVATE ${headers})
     target_compile_options(own_declarations PRIVATE ${skein_quick_flags} -g0 -fno-rtti)
-    set_target_properties(own_declarations PROPERTIES PREFIX "" CXX_STANDARD 17)
+    set_target_properties(own_declarations PROPERTIES PREFIX "")
   endif()
 endif()
 skein_python_test(cpp_lint_test ${PROJECT_SOURCE_DIR}/tests/support/cases.py

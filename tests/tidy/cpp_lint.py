@@ -19,7 +19,7 @@ import zlib
 from collections.abc import Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from functools import partial
+from functools import cache, partial
 
 sys.dont_write_bytecode = True
 
@@ -29,6 +29,7 @@ from tree import Tree
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.abspath(os.path.join(HERE, "..", ".."))
+CLANG_TIDY = "clang-tidy-22"
 TOGETHER = 16
 IN_ONE_RUN = 48
 PLUGIN = "tests/tidy/own_declarations"
@@ -53,9 +54,9 @@ class Run:
     names: set[object]  # what they define that another target may define too
 
 
-def flags_of(command: str) -> list[str]:
-    """What decides how the source is read."""
-    words = shlex.split(command)
+def flags_of(command: str, build: str) -> list[str]:
+    """What decides how the source is read. Generated headers count as system headers, which the checks leave out."""
+    words = shlex.split(command.replace(" -I%s " % build, " -isystem %s " % build))
     joined = [word + value for word, value in zip(words, words[1:]) if word in WITH_VALUE]
     return [word for word in words if word.startswith(NEEDED)] + joined
 
@@ -72,7 +73,7 @@ def sources(build: str) -> Iterator[tuple[str, str, list[str]]]:
             parts = INCLUDE.findall(file.read()) if "/batches/" in each["file"] else [each["file"]]
         for part in parts:
             path = os.path.relpath(os.path.join(ROOT, part), ROOT)
-            yield path, target[1] if target else "", flags_of(each["command"])
+            yield path, target[1] if target else "", flags_of(each["command"], build)
 
 
 def plugin_options(build: str) -> list[str]:
@@ -81,15 +82,22 @@ def plugin_options(build: str) -> list[str]:
     return ["--load=" + path] if os.path.exists(path) else []
 
 
+@cache
+def library_of_gcc() -> str:
+    """The option with which clang reads the standard library of g++. By itself, it looks only below /usr."""
+    libgcc = subprocess.run(["g++", "-print-libgcc-file-name"], capture_output=True, text=True, check=True).stdout
+    return "--gcc-install-dir=" + os.path.dirname(libgcc)
+
+
 def findings(paths: list[str], flags: list[str], options: Sequence[str] = ()) -> set[str]:
     """-> what clang-tidy says of them and of what they include, as lines. Files that cannot be read together are read
     in two parts: the second begins with the file that failed, or in the middle if a header failed."""
     with tempfile.NamedTemporaryFile("w", suffix=".cpp") as together:
         together.write("".join('#include "%s"\n' % path for path in paths))
         together.flush()
-        command = ["clang-tidy", "--quiet", "--config-file=" + os.path.join(ROOT, ".clang-tidy"), "--header-filter=.*",
+        command = [CLANG_TIDY, "--quiet", "--config-file=" + os.path.join(ROOT, ".clang-tidy"), "--header-filter=.*",
                    *options, *(flag for flag in flags if flag == LOCKS_ONLY), together.name, "--", "-I" + ROOT,
-                   *WARNINGS, *(flag for flag in flags if flag != LOCKS_ONLY)]
+                   library_of_gcc(), *WARNINGS, *(flag for flag in flags if flag != LOCKS_ONLY)]
         done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
     said = done.stdout
     if done.returncode != 0 and not FINDING.search(said):
@@ -125,7 +133,7 @@ def runs_of(tree: Tree, compiled: list[tuple[str, str, list[str]]]) -> list[Run]
     """Joins groups of the same top folder, also of different targets, if they define no name twice."""
     by_target: dict[tuple[str, str], tuple[list[str], list[str]]] = {}
     for path, target, flags in compiled:
-        top = path if path.startswith(PLUGIN) else path.split("/")[0]  # it alone is C++17, and reads LLVM's headers
+        top = path if path.startswith(PLUGIN) else path.split("/")[0]  # it alone reads LLVM's headers
         by_target.setdefault((top, target), ([], flags))[0].append(path)
     runs: dict[str, list[Run]] = {}
     for (top, _), (paths, flags) in by_target.items():
@@ -150,7 +158,8 @@ def lint(tree: Tree, compiled: list[tuple[str, str, list[str]]], wanted: set[str
     runs = runs_of(tree, [each for each in once if each[0] in wanted])
     for run in runs_of(tree, [each for each in once if each[0] in others and MUTEX in inclusions.of([each[0]])]):
         runs.append(Run(run.paths, run.flags + [LOCKS_ONLY], run.names))
-    kept = KeptFindings(tree, tree.text(".clang-tidy") + " ".join(WARNINGS), partial(findings, options=options))
+    settings = " ".join([CLANG_TIDY, tree.text(".clang-tidy"), *WARNINGS])
+    kept = KeptFindings(tree, settings, partial(findings, options=options))
     with ThreadPoolExecutor(os.cpu_count()) as workers:
         lines = set().union(*workers.map(lambda run: kept.of(run.paths, run.flags), runs))
     return {line for line in lines

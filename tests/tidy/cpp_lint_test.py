@@ -57,7 +57,7 @@ class CppLintTest(unittest.TestCase):
         self.enterContext(mock.patch.object(kept_findings, "CACHE", os.path.join(self.root, "build-cache")))
 
     def test_new_files_get_all_checks_and_older_ones_that_of_locks(self):
-        compiled = [(path, "one", ["-std=c++20", "-I" + self.root]) for path in FILES if path.endswith("er.cpp")]
+        compiled = [(path, "one", ["-std=c++23", "-I" + self.root]) for path in FILES if path.endswith("er.cpp")]
         found = cpp_lint.lint(Tree(self.root), compiled, {"runtime/newer.cpp"}, {"runtime/older.cpp"})
         self.assertEqual(sorted((line.split(": ")[0], line.split("[")[-1].split(",")[0]) for line in found), [
             ("runtime/newer.cpp:2", "modernize-use-nullptr"),
@@ -67,8 +67,8 @@ class CppLintTest(unittest.TestCase):
 
     def test_the_plugin_leaves_out_system_headers_and_nothing_else(self):
         options = cpp_lint.plugin_options(os.environ["SKEIN_BUILD_DIR"])
-        self.assertTrue(options, "the plugin needs the packages libclang-dev and llvm-dev")
-        flags = ["-std=c++20", "-I" + self.root, "-isystem" + self.root + "/outside"]
+        self.assertTrue(options, "the plugin needs the packages libclang-22-dev and llvm-22-dev")
+        flags = ["-std=c++23", "-I" + self.root, "-isystem" + self.root + "/outside"]
         without = cpp_lint.findings(["runtime/user.cpp"], flags)
         self.assertEqual(sorted(line.split(": ")[0] for line in without),
                          ["runtime/own.h:2", "runtime/user.cpp:3", "runtime/user.cpp:4"])

@@ -36,8 +36,6 @@ QUOTED_POINTER = re.compile(r'\{:\?\}",[^;]*?[ (]\w+\.(?:what|c_str)\(\)\);')
 SUBSYSTEM = re.compile(r"[a-z]+: ")
 WORDS_OF_DOCKER = ("API listen on", "Daemon has completed initialization", "Got signal to reload configuration",
                    "Reloaded configuration")
-SUBRANGE = re.compile(r"\bstd::views::|\branges::(subrange|views|equal_range|find_end|search(_n)?|rotate|unique"
-                      r"|remove(_if)?|(stable_)?partition)\b")
 TEXT_FILES = (".h", ".cpp", ".py", ".proto", ".cmake", "CMakeLists.txt")
 
 
@@ -139,14 +137,6 @@ def foreign_text(tree):
                 yield Violation(path, number, "foreign-text", "let it be escaped, or add the file to the rule's list")
 
 
-def no_subranges(tree):
-    """The fuzzers are built with clang 14, which cannot compile the views and subranges of libstdc++ 12."""
-    for path in tree.cpp():
-        for number, line in enumerate(blank(tree.text(path)).split("\n"), 1):
-            if SUBRANGE.search(line):
-                yield Violation(path, number, "subrange", "clang 14 cannot compile this; use iterators or std::span")
-
-
 def _comment_blocks(text):
     """Comments, with runs of // lines joined to one."""
     block = []
@@ -156,4 +146,4 @@ def _comment_blocks(text):
 
 
 RULES = [deterministic_folders, unordered_is_for_look_up, log_lines, sizes, function_sizes, header_comment, finished,
-         foreign_text, no_subranges]
+         foreign_text]

@@ -183,11 +183,6 @@ class TidyTest(unittest.TestCase):
         self.fine("tools/skein/format/frame_reader.cpp", "void f() { console.out.as_it_is(bytes); }\n")
         self.fine("tools/bench/x.cpp", "void f() { std::cout << name; }\n")
 
-    def test_what_clang_14_cannot_compile_is_refused(self):
-        for line in ("std::ranges::equal_range(all, 1);", "all | std::views::reverse;"):
-            self.broken_by("tools/bench/x.cpp", "void f() {\n  %s\n}\n" % line, 2, "subrange")
-        self.fine("tools/bench/x.cpp", "void f() { std::ranges::partition_point(all, is_low); }\n")
-
     # ---- the schema ----
 
     def schema(self, fields):

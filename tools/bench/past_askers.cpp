@@ -38,6 +38,7 @@ int main(int argc, char** argv) {
   const auto askers = std::stoul(argv[3]);
   std::vector<std::vector<double>> seconds(askers);
   std::vector<std::thread> threads;
+  threads.reserve(askers);
   for (std::size_t i = 0; i < askers; ++i)
     threads.emplace_back(
         [&, i] { seconds[i] = skein::cli::ask(argv[1], std::stoull(argv[2]), i, std::stoi(argv[4])); });

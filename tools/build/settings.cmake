@@ -67,9 +67,9 @@ set(skein_warnings -Wall -Wextra -Wconversion -Wshadow)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   list(APPEND skein_warnings -Werror -Wno-subobject-linkage)
   # It warns of every reference from a function that was given a temporary, such as the key of a look-up.
-  if(CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 13)
-    list(APPEND skein_warnings -Wno-dangling-reference)
-  endif()
+  list(APPEND skein_warnings -Wno-dangling-reference)
+  set(skein_abseil_flags -Wno-cpp)  # Debian's Abseil includes <ciso646>, which has a #warning
+  list(APPEND skein_warnings ${skein_abseil_flags})
 endif()
 
 # The same results as on x86-64, where most tests run: on arm64, char would be unsigned, and a * b + c would be rounded

@@ -7,6 +7,7 @@ add_custom_command(
   WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
   DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/etcd.proto)
 add_library(skein_etcd_stubs STATIC EXCLUDE_FROM_ALL ${stem}.pb.cc ${stem}.grpc.pb.cc)
+target_compile_options(skein_etcd_stubs PRIVATE ${skein_abseil_flags})
 target_include_directories(skein_etcd_stubs SYSTEM PUBLIC ${PROJECT_BINARY_DIR})
 target_link_libraries(skein_etcd_stubs PUBLIC skein::protobuf skein::grpc)
 

@@ -34,6 +34,8 @@ std::string check_reason(const std::string& text) {
   return is_line ? "" : "must be one line";
 }
 
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wfree-nonheap-object"  // GCC 16 is wrong about the vector of get_options()
 // The last one counts if a flag with one value is repeated, and a number is not empty.
 void read_flags_as_docker(CLI::App& app) {
   for (std::vector<CLI::App*> left{&app}; !left.empty();) {
@@ -48,6 +50,7 @@ void read_flags_as_docker(CLI::App& app) {
     for (CLI::App* inner : command->get_subcommands({})) left.push_back(inner);
   }
 }
+#pragma GCC diagnostic pop
 
 // As in Docker's client: `$(skein machine config)` leaves the quotes around its paths.
 std::string without_quotes(const std::string& path) {

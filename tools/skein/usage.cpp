@@ -83,6 +83,7 @@ class HelpStyle final : public CLI::Formatter {
 // The command that was being parsed when the error occurred.
 const CLI::App& innermost(const CLI::App& app) {
   const auto chosen = app.get_subcommands();
+  // NOLINTNEXTLINE(bugprone-return-const-ref-from-parameter): an App is never a temporary
   return chosen.empty() ? app : innermost(*chosen.front());
 }
 

@@ -221,7 +221,7 @@ class NetworkUpdates::Round {
     all.reserve(all.size() + known->second.tasks.size());
     for (const auto& [number, task] : known->second.tasks) {
       prefetch_line(&task->first);
-      prefetch_line(&task->second.node);
+      prefetch_line(static_cast<const void*>(&task->second.node));
     }
     for (const auto& [number, task] : known->second.tasks) prefetch_line(&task->second.node->inline_id);
     for (const auto& [number, task] : known->second.tasks) all.push_back({&task_item(*task), !task->second.node->down});

@@ -186,6 +186,7 @@ void RevertPlanner::add_service_steps() {
       places_.hold(name, {&service->spec()});
     }
   std::vector<const ServiceTarget*> waiting;
+  waiting.reserve(targets_.size());
   for (const auto& [name, target] : targets_) waiting.push_back(&target);
   const auto add_possible = [&] {
     while (std::erase_if(waiting, [&](const ServiceTarget* each) { return add_with_old_ports(*each, ports); }) > 0) {

@@ -30,8 +30,11 @@ void count_companions(const ServiceSpec& spec, int change, VolumeFacts& facts) {
     if (mounts.size() > kMountedTogetherMax) return;
     for (const volume::Mounted& one : mounts) {
       std::map<std::string, int>& others = facts.mounted_with[one.name];
-      for (const volume::Mounted& other : mounts)
-        if (other.name != one.name && (others[other.name] += change) == 0) others.erase(other.name);
+      for (const volume::Mounted& other : mounts) {
+        if (other.name == one.name) continue;
+        const int count = others[other.name] += change;
+        if (count == 0) others.erase(other.name);
+      }
       if (others.empty()) facts.mounted_with.erase(one.name);
     }
   });

@@ -209,7 +209,7 @@ Json version_json(const ApiContext& context) {
                {"BuildTime", facts.build_time},
                {"Experimental", "false"},
                {"GitCommit", facts.git_commit},
-               {"GoVersion", "none (C++20)"},
+               {"GoVersion", "none (C++23)"},
                {"KernelVersion", facts.kernel},
                {"MinAPIVersion", kApiVersionMinText},
                {"Os", "linux"}};

@@ -30,7 +30,7 @@ void StandaloneDriver::run(const std::string& key, const ContainerStep& step, Do
   const Result<ContainerRecord> found = executor_.directory().of_task(key);
   if (!found) return done({found.refusal()});
   const ContainerRecord& container = *found;
-  const auto blocking = [&](auto work) { pool_.post([work, done] { done({caught(work)}); }); };
+  const auto blocking = [&](const auto& work) { pool_.post([work, done] { done({caught(work)}); }); };
   switch (step.kind) {
     case Kind::prepare:
       return pool_.post([this, container, done] { prepare(container, done); });

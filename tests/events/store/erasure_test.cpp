@@ -188,6 +188,7 @@ TEST_F(ErasureOnDiskTest, NoFileKeepsASealedCopyAndLaterWritesBringNoneBack) {
 TEST_F(ErasureOnDiskTest, ReplacingTheRecordsAloneLeavesCopies) {
   const LogIndex erasure = fill_and_log_erasure();
   std::vector<LogIndex> records;
+  records.reserve(leaked.size());
   for (const std::uint64_t index : leaked) records.emplace_back(index);
   ASSERT_TRUE(log->erase_records(records, erasure));
   EXPECT_GT(sealed_copies("/log/data.mdb"), 1) << "so the search sees what only a scrub removes";

@@ -92,7 +92,7 @@ TEST(ContainerImages, ACommitPausesUnlessItIsToldNotTo) {
   AssignedTask task;
   task.set_id("t1");
   task.set_service_name("busy");
-  const std::string id = *world.plain.create(spec_of_stored(task));
+  ASSERT_TRUE(world.plain.create(spec_of_stored(task)));
   (void)world.plain.run(*world.containers.find("busy"), {ContainerCommand::Kind::start});
   EXPECT_EQ(
       world.ask("POST", "/commit?container=busy&repo=r&tag=t&changes=USER%20ana", R"({"Labels":{"a":"b"}})").status,

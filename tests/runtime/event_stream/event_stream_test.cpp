@@ -172,6 +172,7 @@ TEST_F(EventStreamTest, ManyFollowersOfOneFeedGetEveryLineOnce) {
   constexpr std::size_t kFollowers = 20;
   std::vector<CollectingStream> outs(kFollowers);
   std::vector<std::thread> threads;
+  threads.reserve(kFollowers);
   for (std::size_t i = 0; i < kFollowers; ++i)
     threads.emplace_back([this, &out = outs[i], i] {
       const Response response =

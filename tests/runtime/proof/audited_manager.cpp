@@ -68,6 +68,7 @@ class LogGateway final : public Gateway {
 std::vector<RecordPtr> make_history(std::size_t records) {
   History history{kHistorySeed};
   std::vector<RecordPtr> out;
+  out.reserve(records);
   for (std::size_t i = 0; i < records; ++i) out.push_back(std::make_shared<Record>(history.next(2)));
   return chained_anew(out);
 }

@@ -2,6 +2,7 @@
 
 #include <array>
 #include <csignal>
+#include <ranges>
 
 #include "actors/engine/engine_actor.h"
 
@@ -63,8 +64,7 @@ void ContainerSimulation::stop_daemon() {
   actors_.tell(actor_, CloseContainers{});
   actors_.end(actor_);
   open_.clear();
-  std::vector<std::string> keys;
-  for (const auto& [key, container] : machine_.containers) keys.push_back(key);
+  const auto keys = std::ranges::to<std::vector>(machine_.containers | std::views::keys);
   for (const std::string& key : keys)
     if (rng_.below(2) == 0) machine_.complete_step(key, false);
   for (auto& [key, container] : machine_.containers) {
@@ -211,8 +211,7 @@ void ContainerSimulation::act() {
 void ContainerSimulation::settle() {
   for (int round = 0; round < 400; ++round) {
     actors_.pass(milliseconds{500}, milliseconds{500});
-    std::vector<std::string> keys;
-    for (const auto& [key, container] : machine_.containers) keys.push_back(key);
+    const auto keys = std::ranges::to<std::vector>(machine_.containers | std::views::keys);
     for (const std::string& key : keys) {
       FakeContainer& container = machine_.containers.at(key);
       if (!container.hangs) FakeMachine::notice_exit(container, engine_.get());

@@ -68,6 +68,7 @@ Result<std::vector<MigrationStep>> make_plan(Session& session, const EngineListi
 // A warning, because one command line may serve several engines.
 void warn_of_unknown_secrets(Session& session, const MigrateFlags& flags, const EngineListing& from) {
   std::vector<std::string> names;
+  names.reserve(from.secrets.size());
   for (const Json& secret : from.secrets) names.push_back(text_part(part(secret, "Spec"), "Name"));
   for (const std::string& given : flags.choice.given_secrets)
     if (from.is_manager && std::ranges::find(names, given) == names.end())

@@ -42,8 +42,7 @@ inline const char* argument(const char* own) { return own; }
 inline std::string argument(const std::string& foreign) { return Printable{foreign}.text(); }
 inline std::string argument(std::string_view foreign) { return Printable{foreign}.text(); }
 template <class Number>
-requires std::is_arithmetic_v<Number>
-const Number& argument(const Number& number) { return number; }
+requires std::is_arithmetic_v<Number> Number argument(Number number) { return number; }
 
 }  // namespace printing
 

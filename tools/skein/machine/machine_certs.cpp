@@ -18,7 +18,7 @@ Result<void> write_pair(const std::string& cert_path, const std::string& key_pat
   return replace_file(cert_path, pair->cert_pem);
 }
 
-const std::string& chosen(const std::string& own, const std::string& standard) { return own.empty() ? standard : own; }
+std::string chosen(const std::string& own, const std::string& standard) { return own.empty() ? standard : own; }
 
 }  // namespace
 

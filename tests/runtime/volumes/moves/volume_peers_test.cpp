@@ -47,7 +47,7 @@ class VolumePeersTest : public testing::Test {
   }
   void start(int port) {
     server = *VolumePeerServer::start({loopback() + ":" + std::to_string(port), called.source(),
-                                       [this](auto node, auto greeting, auto reply) { greeted(node, greeting, reply); },
+                                       [this](const auto&... call) { greeted(call...); },
                                        [this](const IncomingTransfer& transfer) { return serve(transfer); }});
   }
   void greeted(const std::string& node, const VolumeGreeting& greeting, const VolumePeerServer::Reply& reply) {

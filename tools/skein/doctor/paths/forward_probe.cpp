@@ -17,6 +17,7 @@
 #include <list>
 #include <optional>
 #include <thread>
+#include <tuple>
 #include <vector>
 
 #include "events/base/files.h"
@@ -89,7 +90,7 @@ class ProbeHost {
     std::thread{[&] {
       if (::setns(space_.get(), CLONE_NEWNET) != 0) return;
       socket.reset(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-      static_cast<void>(::connect(socket.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to));
+      std::ignore = ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&to), sizeof to);
     }}.join();
     return socket;
   }

@@ -160,6 +160,7 @@ int list_machines(MachineRun& run, const MachineListFlags& flags) {
   std::vector<SeenMachine> seen(names.size());
   {
     std::vector<std::jthread> threads;
+    threads.reserve(names.size());
     for (std::size_t i = 0; i < names.size(); ++i)
       threads.emplace_back([&, i] { seen[i] = lister.look(names[i], asks); });
   }

@@ -89,6 +89,7 @@ int MachineRun::on_names(const std::vector<std::string>& names, const Named& act
   std::vector<Result<void>> outcomes(names.size());
   {
     std::vector<std::jthread> threads;
+    threads.reserve(names.size());
     for (std::size_t i = 0; i < names.size(); ++i) threads.emplace_back([&, i] { outcomes[i] = action(names[i]); });
   }
   status_.clear();

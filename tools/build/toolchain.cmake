@@ -1,0 +1,25 @@
+# Which compiler is needed, and where the programs find its runtime libraries.
+
+# Only tests are cross-compiled (arm64.cmake), and only fuzzers use clang, with the library of the same GCC.
+if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU" OR CMAKE_CROSSCOMPILING)
+  return()
+endif()
+if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
+  message(FATAL_ERROR "Skein needs GCC 16 or later, and ${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}. "
+                      "Delete ${PROJECT_BINARY_DIR}, and see 'Packages' in docs/user/install.md.")
+endif()
+
+# The libstdc++ of Debian 12 and 13 is too old for what this compiler makes. The programs load the compiler's own from
+# lib/skein beside their folder bin, in the build tree as in an installation. Debian's libraries then use that one, too.
+# Linked statically, it would be in the process twice.
+set(skein_runtime_dir ${PROJECT_BINARY_DIR}/lib/skein)
+file(MAKE_DIRECTORY ${skein_runtime_dir})
+foreach(name IN ITEMS libstdc++.so.6 libgcc_s.so.1)
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${name} OUTPUT_VARIABLE library
+                  OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
+  execute_process(COMMAND ${CMAKE_STRIP} --strip-debug -o ${PROJECT_BINARY_DIR}/${name} ${library}
+                  COMMAND_ERROR_IS_FATAL ANY)
+  file(RENAME ${PROJECT_BINARY_DIR}/${name} ${skein_runtime_dir}/${name})  # running programs keep the file they have
+endforeach()
+set(CMAKE_BUILD_RPATH ${skein_runtime_dir})
+set(CMAKE_INSTALL_RPATH $ORIGIN/../lib/skein)
