@@ -14,6 +14,14 @@ add_custom_target(package_files DEPENDS ${made}/stamp skeind skein whoami_image 
 
 # ---- skein: a node ----
 install(TARGETS skeind skein COMPONENT skein)
+if(skein_runtime_dir)  # tools/build/toolchain.cmake
+  set_target_properties(skeind skein PROPERTIES BUILD_WITH_INSTALL_RPATH ON)
+  install(DIRECTORY ${skein_runtime_dir} DESTINATION lib COMPONENT skein)
+  execute_process(COMMAND ${CMAKE_CXX_COMPILER} --version OUTPUT_VARIABLE said COMMAND_ERROR_IS_FATAL ANY)
+  string(REGEX MATCH "^[^\n]+" skein_compiler_build "${said}")
+  configure_file(skein/gcc-runtime.in gcc-runtime @ONLY)
+  install(FILES ${CMAKE_CURRENT_BINARY_DIR}/gcc-runtime DESTINATION ${CMAKE_INSTALL_DOCDIR} COMPONENT skein)
+endif()
 install(PROGRAMS ${PROJECT_SOURCE_DIR}/tools/quickstart DESTINATION ${CMAKE_INSTALL_BINDIR} RENAME skein-quickstart
         COMPONENT skein)
 install(FILES skein/skeind.service skein/skeind.socket DESTINATION lib/systemd/system COMPONENT skein)

@@ -1,9 +1,11 @@
 """Builds, packages, installs and uses Skein on a fresh Debian 13, with the commands of docs/user/install.md.
 
 The build tree and the compiler's cache stay in debian-13 of this build tree, so only the first run compiles everything.
+GCC and CMake are those of this machine, because Debian's are too old.
 """
 import os
 import shutil
+import subprocess
 import unittest
 
 from debian_machine import Machine, unpack
@@ -15,13 +17,19 @@ PACKAGE = "/work/build/packages/skein_*.deb"
 BUILD_SECONDS = 6000
 
 
+def toolchain_folders():
+    """-> where GCC and CMake are installed"""
+    libgcc = subprocess.check_output(["g++", "-print-libgcc-file-name"], text=True)  # lib/gcc/TARGET/VERSION/libgcc.a
+    return [os.path.realpath(libgcc).split("/lib/gcc/")[0], os.path.realpath(shutil.which("cmake")).split("/bin/")[0]]
+
+
 class Debian13Test(InstalledSkeinTest):
     def test_build_install_tour_upgrade_and_removal(self):
         root = unpack("debian-13-build")
         self.addCleanup(shutil.rmtree, root)
         os.makedirs(KEPT, exist_ok=True)
-        machine = Machine(root, systemd=True, only_cgroup2=True,
-                          shared=[("ro", "/src", REPOSITORY), ("rw", "/work", KEPT)])
+        shared = [("ro", "/src", REPOSITORY), ("rw", "/work", KEPT), *(("ro", at, at) for at in toolchain_folders())]
+        machine = Machine(root, systemd=True, only_cgroup2=True, shared=shared)
         self.addCleanup(machine.clean)
         self.build(machine)
         machine.run(INSTALL + PACKAGE, timeout=300)
@@ -41,6 +49,9 @@ class Debian13Test(InstalledSkeinTest):
     def build(self, machine):
         machine.run("echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/quick; "
                     "echo 'Acquire::Retries 0;' >/etc/apt/apt.conf.d/offline")
+        self.assertIn("needs GCC 16", machine.run("/src/tools/install-deps build run", status=1))
+        for name in ("cc", "c++", "g++", "cmake", "cpack"):
+            shutil.copy(shutil.which(name), machine.root + "/usr/local/bin", follow_symlinks=False)
         machine.run("/src/tools/install-deps build run", timeout=900)
         machine.run("/src/tools/package/package /work/build", timeout=BUILD_SECONDS, CCACHE_DIR="/work/ccache",
                     SKEIN_WHOLE_BATCHES="yes")

@@ -68,7 +68,8 @@ class PackageTest(InstalledSkeinTest):
                            " && cmake --build %s/build" % (example, folder, folder, folder), shell=True, check=True,
                            stdout=subprocess.DEVNULL)
             machine.copy(folder + "/build/follow")
-        self.assertRegex(machine.run("/root/follow"), r"(?m)^\d+ .*service_created .*name: \"web\"")
+        self.assertRegex(machine.run("/root/follow", LD_LIBRARY_PATH="/usr/lib/skein"),
+                         r"(?m)^\d+ .*service_created .*name: \"web\"")
 
     def remove_and_install_again(self, machine):
         machine.run("apt-get remove -q -y skein")

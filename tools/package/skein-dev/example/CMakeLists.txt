@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(follow LANGUAGES CXX)
 find_package(skein REQUIRED)
 add_executable(follow follow.cpp)
