@@ -63,7 +63,8 @@ async function dockerode() {
   assert.equal((await container.wait()).StatusCode, 137);
   await container.remove();
 
-  const events = await docker.getEvents({ since, until: Date.now() / 1000,
+  const until = (Date.now() + 1) / 1000; // Date.now() rounds down, and the last event may be of this millisecond
+  const events = await docker.getEvents({ since, until,
     filters: { container: ["db"], event: ["create", "start", "die", "destroy"] } });
   const actions = (await text(events)).trim().split("\n").map((line) => JSON.parse(line).Action);
   assert.deepEqual(actions, ["create", "start", "die", "destroy"]);
