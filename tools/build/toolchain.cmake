@@ -1,5 +1,8 @@
 # Which compiler is needed, and where the programs find its runtime libraries.
 
+# Defaults of Debian's GCC that other builds of it lack. The package of debug symbols needs the build ID.
+add_link_options(LINKER:--build-id,--as-needed,--hash-style=gnu)
+
 # Only tests are cross-compiled (arm64.cmake), and only fuzzers use clang, with the library of the same GCC.
 if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU" OR CMAKE_CROSSCOMPILING)
   return()
@@ -17,7 +20,7 @@ file(MAKE_DIRECTORY ${skein_runtime_dir})
 foreach(name IN ITEMS libstdc++.so.6 libgcc_s.so.1)
   execute_process(COMMAND ${CMAKE_CXX_COMPILER} -print-file-name=${name} OUTPUT_VARIABLE library
                   OUTPUT_STRIP_TRAILING_WHITESPACE COMMAND_ERROR_IS_FATAL ANY)
-  execute_process(COMMAND ${CMAKE_STRIP} --strip-debug -o ${PROJECT_BINARY_DIR}/${name} ${library}
+  execute_process(COMMAND ${CMAKE_STRIP} --strip-unneeded -o ${PROJECT_BINARY_DIR}/${name} ${library}
                   COMMAND_ERROR_IS_FATAL ANY)
   file(RENAME ${PROJECT_BINARY_DIR}/${name} ${skein_runtime_dir}/${name})  # running programs keep the file they have
 endforeach()
