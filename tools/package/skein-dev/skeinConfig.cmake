@@ -6,6 +6,10 @@ find_dependency(Threads)
 find_dependency(Protobuf)
 find_dependency(PkgConfig)
 pkg_check_modules(skein_grpc REQUIRED IMPORTED_TARGET grpc++)
+# Abseil names libatomic, which a node may lack. GCC 16 links it by itself if a program needs it.
+get_target_property(skein_grpc_libraries PkgConfig::skein_grpc INTERFACE_LINK_LIBRARIES)
+list(FILTER skein_grpc_libraries EXCLUDE REGEX "(^|/lib)atomic([.]|$)")
+set_property(TARGET PkgConfig::skein_grpc PROPERTY INTERFACE_LINK_LIBRARIES ${skein_grpc_libraries})
 
 get_filename_component(skein_lib_dir "${CMAKE_CURRENT_LIST_DIR}/../.." ABSOLUTE)
 find_path(skein_include_dir events/proto/record.pb.h REQUIRED
