@@ -7,7 +7,7 @@ set(CMAKE_C_COMPILER ${compiler}/bin/aarch64-conda-linux-gnu-gcc)
 set(CMAKE_CXX_COMPILER ${compiler}/bin/aarch64-conda-linux-gnu-g++)
 set(CMAKE_SYSROOT /var/cache/skein/arm64-root)
 
-# This compiler does not know Debian's folders for an architecture.
+# This compiler does not search Debian's multiarch folders.
 set(libraries ${CMAKE_SYSROOT}/lib/aarch64-linux-gnu:${CMAKE_SYSROOT}/usr/lib/aarch64-linux-gnu)
 set(CMAKE_C_FLAGS_INIT
     "-idirafter ${CMAKE_SYSROOT}/usr/include/aarch64-linux-gnu -B${CMAKE_SYSROOT}/usr/lib/aarch64-linux-gnu")

@@ -1,9 +1,9 @@
 # Which compiler is needed, and where the programs find its runtime libraries.
 
-# Defaults of Debian's GCC that other builds of it lack. The package of debug symbols needs the build ID.
+# Debian's GCC passes these options by default; conda-forge's does not. The package of debug symbols needs the build ID.
 add_link_options(LINKER:--build-id,--as-needed,--hash-style=gnu)
 
-# Only tests are cross-compiled (arm64.cmake), and only fuzzers use clang, with the library of the same GCC.
+# The rest is for programs that are shipped. Cross builds (arm64.cmake) and clang (tools/fuzz) make only tests.
 if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU" OR CMAKE_CROSSCOMPILING)
   return()
 endif()
@@ -12,9 +12,9 @@ if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS 16)
                       "Delete ${PROJECT_BINARY_DIR}, and see 'Packages' in docs/user/install.md.")
 endif()
 
-# The libstdc++ of Debian 12 and 13 is too old for what this compiler makes. The programs load the compiler's own from
-# lib/skein beside their folder bin, in the build tree as in an installation. Debian's libraries then use that one, too.
-# Linked statically, it would be in the process twice.
+# The libstdc++ of Debian 12 and 13 is too old for programs of GCC 16. They load a copy of the compiler's from
+# ../lib/skein, in the build tree and when installed. Debian's libraries in the same process use that copy, too.
+# With static linking, they would load a second libstdc++.
 set(skein_runtime_dir ${PROJECT_BINARY_DIR}/lib/skein)
 file(MAKE_DIRECTORY ${skein_runtime_dir})
 foreach(name IN ITEMS libstdc++.so.6 libgcc_s.so.1)

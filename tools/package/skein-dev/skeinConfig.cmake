@@ -6,7 +6,7 @@ find_dependency(Threads)
 find_dependency(Protobuf)
 find_dependency(PkgConfig)
 pkg_check_modules(skein_grpc REQUIRED IMPORTED_TARGET grpc++)
-# Abseil names libatomic, which a node may lack. GCC 16 links it by itself if a program needs it.
+# Abseil's pkg-config files list libatomic, which a node may lack. GCC 16 adds it if a program needs it.
 get_target_property(skein_grpc_libraries PkgConfig::skein_grpc INTERFACE_LINK_LIBRARIES)
 list(FILTER skein_grpc_libraries EXCLUDE REGEX "(^|/lib)atomic([.]|$)")
 set_property(TARGET PkgConfig::skein_grpc PROPERTY INTERFACE_LINK_LIBRARIES ${skein_grpc_libraries})
