@@ -17,6 +17,12 @@
 namespace skein {
 namespace {
 
+// Each message of reports costs the managers flushes of their log. While so many tasks are being prepared, others will
+// follow soon, so reports gather for longer. The end of a task does not wait.
+constexpr std::size_t kBurstTasksMin = 8;
+constexpr std::chrono::milliseconds kBurstReportDelay{100};  // as SwarmKit batches all reports
+constexpr auto kNoFlushQueued = std::chrono::milliseconds::max();
+
 struct AgentState {
   // Runners have timers and calls under way that would keep them: they end with the agent. Containers run on.
   ~AgentState() {
@@ -32,9 +38,10 @@ struct AgentState {
   std::vector<TaskReport> pending;                           // in the order they were observed
   std::set<std::string, std::less<>> named;                  // by the parts of a complete set so far
   // The leader counts an orphaned task as ended, although its container may still write to its volumes.
-  std::map<std::string, std::string> running_orphans;    // by task: its service
-  std::map<std::string, AssignedTaskPtr> after_orphans;  // by task; they have no runner yet
-  bool flush_queued = false;
+  std::map<std::string, std::string> running_orphans;      // by task: its service
+  std::map<std::string, AssignedTaskPtr> after_orphans;    // by task; they have no runner yet
+  std::set<std::string, std::less<>> preparing;            // tasks whose last report is before TASK_READY
+  std::chrono::milliseconds flush_delay = kNoFlushQueued;  // the shortest one that was queued since the last flush
 };
 
 using AgentSelf = AgentActor::stateful_pointer<AgentState>;
@@ -119,7 +126,7 @@ void on_assignments(AgentSelf self, const Assignments& assignments) {
 
 void flush(AgentSelf self) {
   AgentState& state = self->state;
-  state.flush_queued = false;
+  state.flush_delay = kNoFlushQueued;
   if (!state.session || state.pending.empty()) return;
   self->send(state.session, Reports{std::make_shared<const std::vector<TaskReport>>(std::exchange(state.pending, {}))});
 }
@@ -130,6 +137,7 @@ bool has_run(const TaskStatus& status) {
 
 void on_report(AgentSelf self, const RunnerReport& report) {
   AgentState& state = self->state;
+  bool has_ended = false;
   for (const TaskStatus& status : report.statuses) {
     TaskReport told;
     told.set_task_id(report.task_id);
@@ -138,11 +146,17 @@ void on_report(AgentSelf self, const RunnerReport& report) {
     if (report.image && has_run(status)) *told.mutable_image() = *report.image;
     if (state.session) state.pending.push_back(told);  // else told when one opens
     state.newest[report.task_id] = std::move(told);
-    if (is_terminal(status.state())) note_ended(self, report.task_id);
+    if (status.state() < TASK_READY)
+      state.preparing.insert(report.task_id);
+    else
+      state.preparing.erase(report.task_id);
+    has_ended = is_terminal(status.state());
+    if (has_ended) note_ended(self, report.task_id);
   }
-  if (state.flush_queued || !state.session) return;
-  state.flush_queued = true;
-  self->delayed_send(self, kReportDelay, FlushReports{});
+  const auto delay = !has_ended && state.preparing.size() >= kBurstTasksMin ? kBurstReportDelay : kReportDelay;
+  if (!state.session || delay >= state.flush_delay) return;
+  state.flush_delay = delay;
+  self->delayed_send(self, delay, FlushReports{});
 }
 
 void on_session(AgentSelf self, const SessionOpened& opened) {
@@ -181,6 +195,7 @@ AgentActor::behavior_type agent(AgentSelf self, const AgentArgs& args) {
       [self](const RunnerGone& gone) {
         self->state.runners.erase(gone.task_id);
         self->state.newest.erase(gone.task_id);
+        self->state.preparing.erase(gone.task_id);
       },
       [self](const ContainerExited& exited) { on_exited(self, exited); },
   };

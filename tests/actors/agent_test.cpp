@@ -90,6 +90,36 @@ TEST_F(AgentTest, RunsWhatItIsAssignedAndReportsInOneMessage) {
   EXPECT_EQ(reports.size(), 2U * 5U) << "accepted, preparing, ready, starting, running";
 }
 
+TEST_F(AgentTest, ReportsGatherLongerWhileManyTasksArePreparedButNotForAnEndOrTheLastStart) {
+  start();
+  open_session();
+  assign({task("early")}, true);
+  actors.pass(10ms);
+  executor.waits = true;
+  std::vector<AssignedTask> many;
+  for (const char* id : {"1", "2", "3", "4", "5", "6", "7", "8", "9"}) many.push_back(task(id));
+  assign(many, false);
+  actors.pass(200ms);
+  EXPECT_EQ(last_reported("9"), "TASK_PREPARING");
+
+  assign({task("late")}, false);
+  actors.pass(90ms);
+  EXPECT_EQ(last_reported("late"), "nothing");
+  actors.pass(20ms);
+  EXPECT_EQ(last_reported("late"), "TASK_PREPARING");
+
+  assign({task("later")}, false);
+  executor.exit("early", 3);
+  actors.pass(2ms);
+  EXPECT_EQ(last_reported("early"), "TASK_FAILED");
+
+  assign({task("last")}, false);
+  executor.waits = false;
+  executor.answer_all();
+  actors.pass(2ms);
+  for (const char* id : {"1", "9", "late", "later", "last"}) EXPECT_EQ(last_reported(id), "TASK_RUNNING") << id;
+}
+
 TEST_F(AgentTest, AHealthCheckHasItsTimeout) {
   start();
   open_session();
