@@ -12,6 +12,9 @@ namespace skein::mesh {
 namespace {
 
 constexpr int kBufferBytes = 1 << 20;
+// libnl allocates a buffer for each datagram. An acknowledgement has a short head, and may repeat the request.
+constexpr std::size_t kDumpDatagramBytes = std::size_t{256} << 10;
+constexpr std::size_t kAckHeadBytes = 1024;
 constexpr int kDumpAttempts = 10;
 
 Refusal refusal_of(int error) {
@@ -72,7 +75,6 @@ Result<Netlink> Netlink::open(int protocol) {
   nl_sock* socket = netlink.socket_.get();
   if (const int error = nl_connect(socket, protocol); error < 0) return refusal_of(error);
   nl_socket_set_buffer_size(socket, kBufferBytes, kBufferBytes);
-  nl_socket_set_msg_buf_size(socket, kBufferBytes / 4);
   return netlink;
 }
 
@@ -88,6 +90,7 @@ Result<void> unless(Errc allowed, Result<void> result) {
 }
 
 Result<void> Netlink::request(const Message& message) {
+  nl_socket_set_msg_buf_size(socket_.get(), nlmsg_hdr(message.get())->nlmsg_len + kAckHeadBytes);
   nlmsg_get(message.get());  // nl_send_sync gives one reference up
   const int error = nl_send_sync(socket_.get(), message.get());
   if (error < 0) return refusal_of(error);
@@ -96,6 +99,7 @@ Result<void> Netlink::request(const Message& message) {
 
 Result<void> Netlink::dump(const Message& message, const std::function<void(nlmsghdr*)>& each) {
   nl_sock* socket = socket_.get();
+  nl_socket_set_msg_buf_size(socket, kDumpDatagramBytes);
   nl_socket_modify_cb(socket, NL_CB_VALID, NL_CB_CUSTOM, on_object, const_cast<std::function<void(nlmsghdr*)>*>(&each));
   int error = -NLE_DUMP_INTR;
   for (int attempt = 0; attempt < kDumpAttempts && error == -NLE_DUMP_INTR; ++attempt) {

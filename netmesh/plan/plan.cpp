@@ -256,7 +256,8 @@ class Planning {
     add(MakeLink{space, name, want});
   }
 
-  void dress(const std::string& space, const std::string& name, const Link& want) {
+  // `is_made_with_mac`: by an earlier step of this plan.
+  void dress(const std::string& space, const std::string& name, const Link& want, bool is_made_with_mac = false) {
     const auto& links = have_[space].links;
     const auto found = links.find(name);
     if (found != links.end() && is_right(space, want, found->second)) return;
@@ -269,7 +270,7 @@ class Planning {
     if (!strange.empty())
       std::erase_if(have_.edit(space).routes, [&](const Route& route) { return route.link == name; });
     // It removes the neighbours of a link whose MAC address changes.
-    const bool has_mac = found != links.end() && want.mac == found->second.mac;
+    const bool has_mac = found != links.end() ? want.mac == found->second.mac : is_made_with_mac;
     if (found != links.end() && !want.mac.empty() && !has_mac)
       std::erase_if(have_.edit(space).neighbours.macs, [&](const auto& entry) { return entry.first.first == name; });
     add(DressLink{space, name, want, std::move(strange), has_mac});
@@ -286,7 +287,7 @@ class Planning {
       add(MakeLeg{leg, inside.mac});
     }
     // The inside is up before the outside: the bridge port then has a carrier, and forwards, from its first moment.
-    dress(leg.space, leg.inside, inside);
+    dress(leg.space, leg.inside, inside, true);
     dress(leg.outside_space, leg.outside, outside);
   }
 
