@@ -25,6 +25,7 @@ Result<void> run_daemon_process(const DaemonConfig& config, const ReadConfig& re
   for (const std::string& remark : config.remarks) spdlog::info("config: {}", remark);
   keep_memory_off_the_disk();
   raise_limit_of_open_files();
+  grow_table_of_open_files();
   block_signals();
   const ServiceManager manager = ServiceManager::take();
   const Result<RootLock> data = RootLock::take(config.data_root);
