@@ -85,10 +85,13 @@ Result<std::vector<std::string>> normalized_list(const std::vector<std::string>&
 }  // namespace
 
 std::uint64_t inheritable_capabilities() {
-  std::uint64_t all = 0;
-  for (std::size_t number = 0; number < kAll.size(); ++number)
-    if (::prctl(PR_CAPBSET_READ, number) == 1) all |= std::uint64_t{1} << number;
-  return all;
+  static const std::uint64_t bounding_set = [] {  // the daemon never changes it
+    std::uint64_t all = 0;
+    for (std::size_t number = 0; number < kAll.size(); ++number)
+      if (::prctl(PR_CAPBSET_READ, number) == 1) all |= std::uint64_t{1} << number;
+    return all;
+  }();
+  return bounding_set;
 }
 
 Result<std::vector<std::string>> effective_capabilities(const std::vector<std::string>& add,

@@ -8,10 +8,11 @@
 
 namespace skein {
 
-bool rejoin_own_cgroup(const Cgroups& cgroups) {
+bool rejoin_own_cgroup(const Cgroups& cgroups, std::string& checked) {
   const std::string file = cgroups.own_folder() + "/cgroup.procs";
   const std::string pid = std::to_string(::getpid());
-  if (("\n" + read_file(file).value_or("")).find("\n" + pid + "\n") == std::string::npos) return false;
+  if (file != checked && !("\n" + read_text(file)).contains("\n" + pid + "\n")) return false;
+  checked = file;
   return static_cast<bool>(std::ofstream{file} << pid << std::flush);
 }
 
@@ -20,7 +21,7 @@ void CgroupLock::prime() {
   const auto now = std::chrono::steady_clock::now();
   if (now - last_call_.exchange(now) < kGracePeriod || is_priming_.exchange(true)) return;
   pool_.post([this] {
-    rejoin_own_cgroup(cgroups_);
+    rejoin_own_cgroup(cgroups_, checked_file_);
     is_priming_ = false;
   });
 }

@@ -15,7 +15,8 @@
 namespace skein {
 
 // Blocks. False: the daemon's cgroup is not visible in the mounted hierarchy, or cannot be written.
-bool rejoin_own_cgroup(const Cgroups& cgroups);
+// `checked` is the file that an earlier call has found the daemon in. It is not read again, as it lists every conmon.
+bool rejoin_own_cgroup(const Cgroups& cgroups, std::string& checked);
 
 class CgroupLock {
  public:
@@ -28,6 +29,7 @@ class CgroupLock {
   const Cgroups& cgroups_;
   std::atomic<std::chrono::steady_clock::time_point> last_call_{};
   std::atomic<bool> is_priming_ = false;
+  std::string checked_file_;  // owned by the pool
   WorkPool pool_{1};
 };
 

@@ -30,7 +30,8 @@ class CgroupFiles : public ::testing::Test {
 
 TEST(OwnCgroup, IsRejoinedWithoutAChange) {
   const std::string before = read_text("/proc/self/cgroup");
-  EXPECT_TRUE(rejoin_own_cgroup(*Cgroups::detect("/skein")));
+  std::string checked;
+  for (int call = 0; call < 2; ++call) EXPECT_TRUE(rejoin_own_cgroup(*Cgroups::detect("/skein"), checked));
   EXPECT_EQ(read_text("/proc/self/cgroup"), before);
 }
 
@@ -39,7 +40,8 @@ TEST_F(CgroupFiles, OfAnotherGroupAtTheOwnPathAreNotWritten) {
   const Cgroups cgroups = *Cgroups::detect("/skein", mount_);
   const std::string file = cgroups.own_folder() + "/cgroup.procs", others = "1" + std::to_string(::getpid()) + "\n";
   add(file.substr(mount_.size()), others);
-  EXPECT_FALSE(rejoin_own_cgroup(cgroups));
+  std::string checked = "/a/former/group/cgroup.procs";
+  for (int call = 0; call < 2; ++call) EXPECT_FALSE(rejoin_own_cgroup(cgroups, checked));
   EXPECT_EQ(read_text(file), others);
 }
 
