@@ -19,6 +19,7 @@
 
 #include "events/base/files.h"
 #include "runtime/system/host_paths.h"
+#include "runtime/system/process_setup.h"
 
 // ThreadSanitizer treats clone() as fork() and crashes if the child shares the memory. It does not intercept __clone.
 #ifdef __SANITIZE_THREAD__
@@ -51,6 +52,7 @@ struct ChildPlan {
   bool is_real_time;
   int network_namespace;
   const std::vector<UniqueFd>* passed;  // copies with numbers above those that they get
+  const ProcessSetup* setup;            // may be empty
   int failed_errno;                     // written by the child; its memory is ours until exec
   char* detached_stack = nullptr;
   pid_t detached = -1;  // written by the intermediate process
@@ -80,6 +82,7 @@ void default_signals() {
   }
   bool ok = plan->mount_namespace < 0 || ::setns(plan->mount_namespace, CLONE_NEWNS) == 0;
   ok = ok && (plan->network_namespace < 0 || ::setns(plan->network_namespace, CLONE_NEWNET) == 0);
+  ok = ok && (!*plan->setup || (*plan->setup)());
   ok = ok && ::dup2(plan->in_fd, 0) == 0 && ::dup2(plan->out_fd, 1) == 1 && ::dup2(plan->err_fd, 2) == 2;
   if (plan->sync_fd >= 0) ok = ok && (plan->sync_fd == 3 || ::dup2(plan->sync_fd, 3) == 3);
   ok = ok && ::syscall(SYS_close_range, 3U, ~0U, CLOSE_RANGE_CLOEXEC) == 0;
@@ -132,7 +135,7 @@ pid_t clone_child(ChildPlan& plan, bool is_detached) {
   return pid;
 }
 
-Result<pid_t> start_process(const ProcessSpec& command, bool is_detached) {
+Result<pid_t> start_process(const ProcessSpec& command, bool is_detached, const ProcessSetup& setup = {}) {
   const auto& program = command.argv.at(0);
   UniqueFd null{::open("/dev/null", O_RDWR | O_CLOEXEC)};
   UniqueFd output;
@@ -163,6 +166,7 @@ Result<pid_t> start_process(const ProcessSpec& command, bool is_detached) {
                  .is_real_time = command.is_real_time,
                  .network_namespace = command.network_namespace,
                  .passed = &passed,
+                 .setup = &setup,
                  .failed_errno = 0};
   const pid_t pid = clone_child(plan, is_detached);
   if (pid < 0) return fault_of(program, errno);
@@ -176,6 +180,9 @@ Result<pid_t> start_process(const ProcessSpec& command, bool is_detached) {
 
 Result<pid_t> spawn(const ProcessSpec& command) { return start_process(command, false); }
 Result<pid_t> spawn_detached(const ProcessSpec& command) { return start_process(command, true); }
+Result<pid_t> spawn_detached(const ProcessSpec& command, const ProcessSetup& setup) {
+  return start_process(command, true, setup);
+}
 
 void end_real_time(pid_t pid) {
   const sched_param normal{.sched_priority = 0};

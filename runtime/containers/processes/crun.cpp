@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <spdlog/spdlog.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -101,11 +102,11 @@ bool release_first_process(const std::string& state_folder, const ProcessName& i
   return is_written;
 }
 
-Result<pid_t> created_pid(const std::string& answer, const CreateCommand& command) {
+Result<pid_t> created_pid(const std::string& answer, const CreateCommand& command, const UniqueFd& messages) {
   const auto line = json_or_null(answer);
   if (!line.is_object()) {
-    return Refusal{Errc::fault,
-                   "conmon exited without a result: " + without_line_end(read_text(command.bundle + "/conmon.log"))};
+    const std::string printed = read_text(path_of_descriptor(messages.get()));
+    return Refusal{Errc::fault, "conmon exited without a result: " + without_line_end(printed)};
   }
   const auto pid = line.value("data", -1);
   if (pid > 0) return pid;
@@ -151,13 +152,8 @@ Result<std::string> Crun::add_filter(const ContainerSpec& spec, nlohmann::json& 
   return filters_.apply(spec, sealed_.current()->version, config);
 }
 
-Result<Created> Crun::create(const CreateCommand& command) const {
-  const Result<Call> runtime = crun_for_conmon(command);
-  if (!runtime) return runtime.refusal();
-  std::array<int, 2> ends{};
-  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return Refusal{Errc::fault, "cannot create a pipe for conmon"};
-  const UniqueFd ours{ends[0]};
-  UniqueFd theirs{ends[1]};
+ProcessSpec Crun::conmon_for(const CreateCommand& command, const ProcessSpec& runtime,
+                             const MonitorFiles& files) const {
   ProcessSpec conmon{.argv = {conmon_path_,
                               "--api-version",
                               "1",
@@ -168,7 +164,7 @@ Result<Created> Crun::create(const CreateCommand& command) const {
                               "-n",
                               command.id,
                               "-r",
-                              runtime->process.argv.front(),
+                              runtime.argv.front(),
                               "-b",
                               command.bundle,
                               "-p",
@@ -184,22 +180,53 @@ Result<Created> Crun::create(const CreateCommand& command) const {
                               "error",
                               "-l",
                               command.log_path.empty() ? "none" : "k8s-file:" + command.log_path},
-                     .extra_env = runtime->process.extra_env,
-                     .mount_namespace = runtime->process.mount_namespace,
-                     .sync_fd = theirs.get(),
-                     .output_path = command.bundle + "/conmon.log"};
-  conmon.extra_env.emplace_back("_OCI_SYNCPIPE=3");
+                     .extra_env = runtime.extra_env,
+                     .mount_namespace = runtime.mount_namespace,
+                     .sync_fd = files.answer,
+                     .output_path = {},
+                     .out_fd = files.messages,
+                     .err_fd = files.messages};
+  // Without CHARSET, GLib loads its converters, and refuses arguments that are not ASCII.
+  conmon.extra_env.insert(conmon.extra_env.end(), {"_OCI_SYNCPIPE=3", "CHARSET=UTF-8"});
   add_stream_options(command, conmon.argv);
-  for (const std::string& argument : std::span{runtime->process.argv}.subspan(1)) {
+  for (const std::string& argument : std::span{runtime.argv}.subspan(1)) {
     conmon.argv.insert(conmon.argv.end(), {"--runtime-arg", argument});
   }
-  const Result<pid_t> monitor = spawn_detached(conmon);  // cheaper than the fork that conmon makes without --sync
+  return conmon;
+}
+
+// Detaching it here is cheaper than the fork that conmon makes without --sync.
+Result<pid_t> Crun::start_monitor(const CreateCommand& command, const MonitorFiles& files, Call& runtime) const {
+  if (small_ && command.sources && !command.tty) {  // conmon has the socket for a terminal in /tmp
+    std::vector<std::string> paths = *command.sources;
+    paths.push_back(command.bundle);
+    runtime = crun_in({});
+    runtime.process.mount_namespace = small_->fd();
+    const Result<ProcessSetup> copy = SmallNamespace::copy_with(paths);
+    Result<pid_t> monitor = copy ? spawn_detached(conmon_for(command, runtime.process, files), *copy) : copy.refusal();
+    if (monitor) return monitor;
+    spdlog::debug("containers: a start copies all mounts of the node reason={:?}", monitor.refusal().text);
+  }
+  Result<Call> whole = crun_with_all_mounts();
+  if (!whole) return whole.refusal();
+  runtime = *std::move(whole);
+  return spawn_detached(conmon_for(command, runtime.process, files));
+}
+
+Result<Created> Crun::create(const CreateCommand& command) const {
+  std::array<int, 2> ends{};
+  if (::pipe2(ends.data(), O_CLOEXEC) != 0) return Refusal{Errc::fault, "cannot create a pipe for conmon"};
+  const UniqueFd ours{ends[0]};
+  UniqueFd theirs{ends[1]};
+  const UniqueFd messages{::memfd_create("conmon", MFD_CLOEXEC)};  // it prints only until it starts crun
+  Call runtime;
+  const Result<pid_t> monitor = start_monitor(command, {.answer = theirs.get(), .messages = messages.get()}, runtime);
   theirs.reset();
   if (!monitor) return monitor.refusal();
   std::ofstream{command.bundle + "/conmon.pid"} << *monitor;  // needed only if the record is lost
   const auto answer = read_answer(ours.get());
   if (!answer) return answer.refusal();
-  const auto pid = created_pid(*answer, command);
+  const auto pid = created_pid(*answer, command, messages);
   if (!pid) return pid.refusal();
   filters_.learn(command.seccomp_key, folder(command.id));
   return Created{name_process(*pid), name_process(*monitor)};
@@ -222,14 +249,7 @@ Result<Crun::Call> Crun::crun(const std::vector<std::string>& arguments) const {
   return call;
 }
 
-Result<Crun::Call> Crun::crun_for_conmon(const CreateCommand& command) const {
-  if (small_ && command.sources && !command.tty) {  // conmon has the socket for a terminal in /tmp
-    std::vector<std::string> paths = *command.sources;
-    paths.push_back(command.bundle);
-    Result<UniqueFd> own = small_->copy_with(paths);
-    if (own) return crun_in(*std::move(own));
-    spdlog::debug("containers: a start copies all mounts of the node reason={:?}", own.refusal().text);
-  }
+Result<Crun::Call> Crun::crun_with_all_mounts() const {
   Result<UniqueFd> whole = whole_namespace_for_crun(cgroup_mode_);
   if (!whole) return whole.refusal();
   Call call = crun_in(*std::move(whole));

@@ -83,9 +83,15 @@ class Crun {
     UniqueFd mount_namespace;
     ProcessSpec process;
   };
+  struct MonitorFiles {
+    int answer = -1, messages = -1;
+  };
   Call crun_in(UniqueFd mount_namespace) const;
   Result<Call> crun(const std::vector<std::string>& arguments) const;
-  Result<Call> crun_for_conmon(const CreateCommand& command) const;
+  Result<Call> crun_with_all_mounts() const;  // for conmon
+  ProcessSpec conmon_for(const CreateCommand& command, const ProcessSpec& runtime, const MonitorFiles& files) const;
+  // `runtime` gets the call of crun that conmon is to make.
+  Result<pid_t> start_monitor(const CreateCommand& command, const MonitorFiles& files, Call& runtime) const;
 
   const std::string conmon_path_, root_;
   const std::string nsenter_path_ = find_program("nsenter");  // may be empty

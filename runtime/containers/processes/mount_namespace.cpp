@@ -26,7 +26,8 @@ int make_namespace(UniqueFd& fd) {
   if (::unshare(CLONE_FS | CLONE_NEWNS) != 0) return errno;
   if (::mount(nullptr, kCgroups, nullptr, MS_SLAVE, nullptr) != 0) return errno;  // the host keeps what goes here
   if (::umount2(kUnified, MNT_DETACH) != 0) return errno;
-  if (!cover_unified_cgroups()) return errno;  // systemd keeps the folder above read-only
+  // crun makes a plain folder there for each container, and systemd keeps the folder above read-only.
+  if (::mount("tmpfs", kUnified, "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755") != 0) return errno;
   fd.reset(::open("/proc/thread-self/ns/mnt", O_RDONLY | O_CLOEXEC));
   return fd ? 0 : errno;
 }
@@ -84,10 +85,6 @@ bool is_mount_point(const std::string& path) {
   if (::statx(AT_FDCWD, path.c_str(), AT_NO_AUTOMOUNT | AT_STATX_DONT_SYNC, 0, &info) != 0)
     return errno != ENOENT && errno != ENOTDIR;
   return (info.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0;
-}
-
-bool cover_unified_cgroups() {
-  return ::mount("tmpfs", kUnified, "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755") == 0;
 }
 
 Result<void> share_folder(const std::string& dir) {

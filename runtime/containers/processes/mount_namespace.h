@@ -13,9 +13,6 @@ namespace skein {
 // of the node's mount namespace, which lacks /sys/fs/cgroup/unified. On v1 and v2 the result holds -1.
 // Keep it only for one command: where the node's mounts are private, it misses later mounts and unmounts.
 Result<UniqueFd> whole_namespace_for_crun(CgroupMode mode);
-// In such a namespace, crun makes a plain folder there for each container, and never removes it. This mounts an empty
-// tmpfs for those in the calling thread's namespace. False: see errno.
-bool cover_unified_cgroups();
 
 // Makes a folder a shared mount of its own, so that copies of the namespace follow the mounts in it.
 Result<void> share_folder(const std::string& dir);

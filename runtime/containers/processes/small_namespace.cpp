@@ -7,13 +7,17 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
 #include <map>
+#include <memory>
+#include <ranges>
 #include <set>
 
+#include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/containers/processes/program_files.h"
 #include "runtime/system/process.h"
@@ -28,11 +32,6 @@ using MountClones = std::map<std::string, UniqueFd>;  // by mount point, so a pa
 
 Refusal namespace_fault(const std::string& what) {
   return {Errc::fault, "cannot " + what + ": " + std::strerror(errno)};
-}
-
-// The calling thread stays in the copy until it ends.
-bool enter_copy_of(int space) {
-  return ::unshare(CLONE_FS) == 0 && (space < 0 || ::setns(space, CLONE_NEWNS) == 0) && ::unshare(CLONE_NEWNS) == 0;
 }
 
 Result<UniqueFd> namespace_of_thread() {
@@ -67,7 +66,7 @@ Result<void> keep_only_mounts_of(const std::vector<std::string>& paths) {
   const std::string top = "/proc";  // any folder that exists
   MountClones clones;
   for (const std::string& point : mount_points_above(paths))
-    if (!add_clone(point, point == "/sys" || point == "/dev", clones)) return namespace_fault("copy " + point);
+    if (!add_clone(point, point == "/sys", clones)) return namespace_fault("copy " + point);
   for (const auto& [point, clone] : clones)
     if (!attach_clone(clone, top + point, point == "/sys" ? MS_SLAVE : MS_PRIVATE))
       return namespace_fault("mount " + point);
@@ -76,14 +75,42 @@ Result<void> keep_only_mounts_of(const std::vector<std::string>& paths) {
   return {};
 }
 
-std::vector<std::pair<dev_t, ino_t>> inodes_of(const std::vector<std::string>& paths) {
-  std::vector<std::pair<dev_t, ino_t>> inodes;
-  for (const std::string& path : paths) {
-    struct stat info = {};
-    ::stat(path.c_str(), &info);
-    inodes.emplace_back(info.st_dev, info.st_ino);
+// crun creates a group for each container in every folder there, and leaves those in "unified" behind. A mount point
+// cannot be removed from the node's file system, so the hierarchies of v1 move to a new one.
+Result<void> keep_only_cgroups_v1() {
+  const std::filesystem::path top = "/sys/fs/cgroup";
+  MountClones clones;
+  std::map<std::string, std::string> links;  // "cpu" leads to "cpu,cpuacct"
+  std::error_code error;
+  for (std::filesystem::directory_iterator at{top, error}, end; !error && at != end; at.increment(error)) {
+    const std::string path = at->path();
+    if (std::string target = link_at(AT_FDCWD, path); !target.empty())
+      links[path] = std::move(target);
+    else if (path != top / "unified" && is_mount_point(path) && !add_clone(path, false, clones))
+      return namespace_fault("copy " + path);
   }
-  return inodes;
+  if (error) return Refusal{Errc::fault, "cannot read " + top.string() + ": " + error.message()};
+  if (::umount2(top.c_str(), MNT_DETACH) != 0 ||
+      ::mount("tmpfs", top.c_str(), "tmpfs", MS_NOSUID | MS_NODEV | MS_NOEXEC, "mode=755") != 0)
+    return namespace_fault("replace " + top.string());
+  for (const auto& [path, clone] : clones)
+    if (::mkdir(path.c_str(), S_IRWXU) != 0 || !attach_clone(clone, path, MS_PRIVATE))
+      return namespace_fault("mount " + path);
+  for (const auto& [path, target] : links)
+    if (::symlink(target.c_str(), path.c_str()) != 0) return namespace_fault("link " + path);
+  return {};
+}
+
+using Inode = std::pair<dev_t, ino_t>;
+
+Inode inode_of(const std::string& path) {
+  struct stat info = {};
+  ::stat(path.c_str(), &info);
+  return {info.st_dev, info.st_ino};
+}
+
+std::vector<Inode> inodes_of(const std::vector<std::string>& paths) {
+  return paths | std::views::transform(inode_of) | std::ranges::to<std::vector>();
 }
 
 // A script may need any file of the node. The libraries of another program are tried by running it.
@@ -101,34 +128,33 @@ Result<SmallNamespace> SmallNamespace::open(const Needs& needs) {
   paths.insert(paths.end(), needs.folders.begin(), needs.folders.end());
   paths.insert(paths.end(), needs.programs.begin(), needs.programs.end());
   const auto expected = inodes_of(paths);
-  const Result<UniqueFd> origin = whole_namespace_for_crun(needs.cgroup_mode);
-  if (!origin) return origin.refusal();
   auto space = on_scratch_thread([&]() -> Result<UniqueFd> {
-    if (!enter_copy_of(origin->get()) || ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
+    if (::unshare(CLONE_FS | CLONE_NEWNS) != 0 || ::mount(nullptr, "/", nullptr, MS_REC | MS_SLAVE, nullptr) != 0)
       return namespace_fault("copy the mount namespace");
     if (auto kept = keep_only_mounts_of(paths); !kept) return kept.refusal();
+    if (needs.cgroup_mode == CgroupMode::hybrid)
+      if (auto kept = keep_only_cgroups_v1(); !kept) return kept.refusal();
     if (inodes_of(paths) != expected) return Refusal{Errc::fault, "a path has a link on another file system"};
     return namespace_of_thread();
   });
   if (!space) return space.refusal();
   for (const std::string& program : needs.programs)
     if (!runs_in_namespace(program, space->get())) return Refusal{Errc::fault, program + " may need other mounts"};
-  return SmallNamespace{*std::move(space), needs.cgroup_mode};
+  return SmallNamespace{*std::move(space)};
 }
 
-Result<UniqueFd> SmallNamespace::copy_with(const std::vector<std::string>& paths) const {
-  MountClones clones;
+Result<ProcessSetup> SmallNamespace::copy_with(const std::vector<std::string>& paths) {
+  const auto clones = std::make_shared<MountClones>();
   for (const std::string& path : paths)
-    if (!add_clone(path, true, clones)) return namespace_fault("copy " + path);
-  const auto expected = inodes_of(paths);
-  return on_scratch_thread([&]() -> Result<UniqueFd> {
-    if (!enter_copy_of(fd()) || (cgroup_mode_ == CgroupMode::hybrid && !cover_unified_cgroups()))
-      return namespace_fault("copy the mount namespace");
-    for (const auto& [path, clone] : clones)
-      if (!attach_clone(clone, path, MS_PRIVATE)) return namespace_fault("mount " + path);
-    if (inodes_of(paths) != expected) return Refusal{Errc::fault, "one path hides another"};
-    return namespace_of_thread();
-  });
+    if (!add_clone(path, true, *clones)) return namespace_fault("copy " + path);
+  return ProcessSetup{[clones, paths, expected = inodes_of(paths)] {
+    if (::unshare(CLONE_NEWNS) != 0) return false;
+    for (const auto& [path, clone] : *clones)
+      if (!attach_clone(clone, path, MS_PRIVATE)) return false;
+    const bool is_same = std::ranges::equal(paths, expected, {}, inode_of);
+    errno = EXDEV;
+    return is_same;
+  }};
 }
 
 }  // namespace skein

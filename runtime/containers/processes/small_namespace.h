@@ -1,7 +1,8 @@
 // SmallNamespace: a mount namespace with only the mounts that crun and conmon need.
 //
 // crun reads its table of mounts for each start and exec, and copies it for each start. The node's table has up to
-// three entries for each container. Changes of the node's mounts do not appear here, except shared ones below /sys.
+// three entries for each container. Changes of the node's mounts do not appear here, except shared ones below /sys;
+// with hybrid cgroups, not those in /sys/fs/cgroup.
 // Threads: any at once.
 #pragma once
 #include <string>
@@ -11,6 +12,7 @@
 #include "events/base/result.h"
 #include "events/base/unique_fd.h"
 #include "runtime/containers/processes/cgroups.h"
+#include "runtime/system/process_setup.h"
 
 namespace skein {
 
@@ -26,15 +28,14 @@ class SmallNamespace {
   static Result<SmallNamespace> open(const Needs& needs);
 
   int fd() const { return space_.get(); }
-  // A further namespace, in which `paths` are as the caller has them at this moment, with all mounts below them.
-  // Refused if one of them does not exist in this namespace, so that there is no place to mount it.
-  Result<UniqueFd> copy_with(const std::vector<std::string>& paths) const;
+  // For one process that starts in this namespace: moves it to a copy in which `paths` are as the caller has them at
+  // this moment, with all mounts below them. The setup fails if there is no place to mount one, or one hides another.
+  static Result<ProcessSetup> copy_with(const std::vector<std::string>& paths);
 
  private:
-  SmallNamespace(UniqueFd space, CgroupMode cgroup_mode) : space_{std::move(space)}, cgroup_mode_{cgroup_mode} {}
+  explicit SmallNamespace(UniqueFd space) : space_{std::move(space)} {}
 
   UniqueFd space_;
-  CgroupMode cgroup_mode_;
 };
 
 }  // namespace skein

@@ -120,6 +120,15 @@ class DataRootTest(unittest.TestCase):
             node.docker("cp", "ended:" + path, node.home)
         self.assertEqual(node.docker("diff", "ended"), "A /own")
 
+    def test_folders_may_have_names_that_are_not_ascii(self):
+        node = self.lab.daemon()
+        node.data_root = os.path.join(node.home, "données 数据")
+        shell_image.load(node.start())
+        for flags in ([], ["-t"], ["-v", "kept:/v"], ["-v", node.home + ":/home"]):
+            self.assertEqual(node.docker("run", "--name", "says", *flags, SHELL, "echo", "hello"), "hello")
+            self.assertEqual(node.docker("logs", "says"), "hello")
+            node.docker("rm", "says")
+
 
 if __name__ == "__main__":
     unittest.main()

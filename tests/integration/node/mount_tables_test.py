@@ -8,6 +8,17 @@ from pathlib import Path
 import shell_image
 from lab import Lab
 
+# With cgroups v1: a read-only folder, in which a controller's name is a link to its hierarchy.
+AS_BY_SYSTEMD = """if [ -d /sys/fs/cgroup/cpu ] && [ ! -L /sys/fs/cgroup/cpu ]; then
+    mkdir "$0"; mount --move /sys/fs/cgroup "$0"; mount -t tmpfs tmpfs /sys/fs/cgroup
+    for each in $(ls "$0"); do
+        at=/sys/fs/cgroup/$each; [ $each != cpu ] || at=$at,other
+        mkdir $at; mount --bind "$0/$each" $at
+    done
+    ln -s cpu,other /sys/fs/cgroup/cpu
+    mount -o remount,ro /sys/fs/cgroup
+fi; exec "$@" """
+
 
 def namespace_of(pid):
     return os.readlink(f"/proc/{pid}/ns/mnt")
@@ -56,6 +67,27 @@ class MountTablesTest(unittest.TestCase):
         cgroups = Path(f"/proc/{monitor}/root/sys/fs/cgroup")
         self.assertTrue(any(cgroups.iterdir()))
         self.assertEqual(list(cgroups.glob(f"*{self.node.cgroup}/{container}")), [])
+
+    def test_a_container_has_the_same_cgroups_with_few_mounts_as_with_all(self):
+        shell_image.load(self.node.start())
+        seen = []
+        for flags in ([], ["-v", f"{self.node.home}:/home"]):
+            container, _ = self.run_container("--pids-limit", "33", "--memory", "77m", *flags)
+            pid = self.node.docker("inspect", "-f", "{{.State.Pid}}", container)
+            inside = self.node.docker("exec", container, "sh", "-c", "cat /proc/self/cgroup; cd /sys/fs/cgroup; ls; "
+                                      "cat pids.max memory.max pids/pids.max memory/memory.limit_in_bytes || true")
+            self.assertLessEqual({"33", str(77 << 20)}, set(inside.split()))
+            seen.append((Path(f"/proc/{pid}/cgroup").read_text() + inside).replace(container, "ID"))
+        self.assertEqual(seen[0], seen[1])
+
+    def test_limits_apply_where_cgroups_are_mounted_as_by_systemd(self):
+        self.node.wrapper = ["unshare", "--mount", "sh", "-ec", AS_BY_SYSTEMD, self.node.home + "/cgroups"]
+        shell_image.load(self.node.start())
+        container, _ = self.run_container("--cpus", "0.25")
+        limit = self.node.docker("exec", container, "sh", "-c",
+                                 "cd /sys/fs/cgroup; cat cpu.max || cat cpu/cpu.cfs_quota_us")
+        self.assertEqual(limit.split()[0], "25000")
+        self.assertNotIn("each start copies all mounts of the node", self.node.log())
 
     def test_a_bind_has_later_mounts_and_its_monitor_keeps_no_copy(self):
         shell_image.load(self.node.start())

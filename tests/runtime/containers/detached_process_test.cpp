@@ -3,10 +3,13 @@
 
 #include <gtest/gtest.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include <array>
+#include <filesystem>
 
 #include "events/base/files.h"
+#include "runtime/system/process_setup.h"
 #include "runtime/system/work_pool.h"
 
 namespace skein {
@@ -37,6 +40,22 @@ TEST(DetachedProcess, ThatCannotBeStartedIsRefusedWithTheCause) {
     EXPECT_EQ(pid.refusal().text, "cannot start /missing: No such file or directory");
     EXPECT_FALSE(thread_has_children());
   });
+}
+
+TEST(DetachedProcess, IsChangedByItsSetupAndNotStartedIfThatFails) {
+  std::array<int, 2> ends{};
+  ASSERT_EQ(::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()), 0);
+  const UniqueFd ours{ends[0]};
+  UniqueFd theirs{ends[1]};
+  const auto folder = std::filesystem::current_path();
+  const ProcessSpec pwd{.argv = {"/bin/pwd"}, .extra_env = {}, .output_path = {}, .out_fd = theirs.get()};
+  const Result<pid_t> refused = spawn_detached(pwd, [] { return ::chdir("/dev/null") == 0; });
+  ASSERT_FALSE(refused);
+  EXPECT_EQ(refused.refusal().text, "cannot start /bin/pwd: Not a directory");
+  ASSERT_TRUE(spawn_detached(pwd, [] { return ::chdir("/dev") == 0; }));
+  theirs.reset();
+  EXPECT_EQ(read_all(ours.get()), "/dev\n");
+  EXPECT_EQ(std::filesystem::current_path(), folder);
 }
 
 }  // namespace
