@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <filesystem>
@@ -145,6 +146,19 @@ Container from_json(const json& j) {
 // The log has what tasks are; of a standalone container nobody else knows.
 Flush flush_of(const Container& container) { return is_standalone(container.record) ? Flush::content : Flush::none; }
 
+// One write within a page is done completely or not at all, even if the daemon is killed or the disk is full. It does
+// not survive a power cut as a rename would. False: the file is too large for that, or cannot be written.
+bool overwrite_small_json(const std::string& path, std::string text) {
+  constexpr std::size_t kPageBytesMin = 4096;
+  const UniqueFd file{::open(path.c_str(), O_WRONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)};
+  struct stat info = {};
+  if (!file || ::fstat(file.get(), &info) != 0) return false;
+  const std::size_t size = std::max(text.size(), static_cast<std::size_t>(info.st_size));
+  if (size > kPageBytesMin) return false;
+  text.resize(size, ' ');
+  return ::pwrite(file.get(), text.data(), size, 0) == std::ssize(text);
+}
+
 }  // namespace
 
 ContainerInfo Container::info() const {
@@ -176,6 +190,8 @@ Result<void> save_container(const Container& container) {
     if (auto saved = save_task(container); !saved) return saved;
   }
   const auto text = to_json(container).dump(1, ' ', false, json::error_handler_t::replace);
+  const bool is_running_task = !is_standalone(container.record) && container.phase == Phase::running;
+  if (is_running_task && overwrite_small_json(container.dir + "/record.json", text)) return {};
   // The record of a prepared container is followed by that of its start. Flushing the folder covers task.pb, too.
   const bool is_final = is_standalone(container.record) && container.phase != Phase::created;
   return replace_file(container.dir + "/record.json", text, is_final ? Flush::all : flush_of(container));

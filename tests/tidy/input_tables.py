@@ -98,7 +98,7 @@ OWN_PATHS: Dict[str, Dict[str, str]] = {
     "runtime/containers/files/overlay_redirects.cpp": {"are_redirects_default": "parameters of the kernel in /sys",
                                                        "has_redirects": WALK + "; it reads no content"},
     "runtime/containers/files/root_fs.cpp": {
-        "make_dir count_links mount_links link_layers mount_layers": CONTAINER_FOLDER,
+        "make_dir count_links mount_links link_layers mount_root mount_layers": CONTAINER_FOLDER,
         "open_in_root": "the root itself"},
     "runtime/containers/files/tree_copy.cpp": {"link_again": DESCRIPTOR},
     "runtime/containers/files/volume_absences.cpp": {

@@ -61,11 +61,11 @@ Result<std::size_t> count_links(const std::string& dir) {
   return static_cast<std::size_t>(std::distance(begin(links), end(links)));
 }
 
-Result<void> mount_links(const std::string& dir, std::size_t layers) {
+Result<void> mount_links(const std::string& dir, std::size_t layers, bool is_new = false) {
   const std::string names = names_of_links(layers);
   const auto lower = dir + "/lower";  // from there the names are short: a mount's options must fit into a page
   if (!own_working_directory() || ::chdir(lower.c_str()) != 0) return fault("cannot enter " + lower, errno);
-  const bool is_plain = !are_redirects_default() || !has_redirects(dir + "/upper");
+  const bool is_plain = is_new || !are_redirects_default() || !has_redirects(dir + "/upper");
   const auto options =
       "lowerdir=" + names + ",upperdir=../upper,workdir=../work," + (is_plain ? kPlainOverlay : "index=off");
   const int mounted = ::mount("overlay", "../merged", "overlay", 0, options.c_str());
@@ -90,12 +90,13 @@ Result<void> link_layers(const std::string& dir, const std::vector<std::string>&
 }
 
 Result<void> mount_root(const std::string& dir, const std::vector<std::string>& layers) {
+  const bool is_new = ::access((dir + "/upper").c_str(), F_OK) != 0 && errno == ENOENT;
   for (const char* name : {"/lower", "/work", "/upper", "/merged"}) {
     const mode_t mode = std::string_view{name} == "/work" ? 0700 : 0755;
     if (auto made = make_dir(dir + name, mode); !made) return made;
   }
   if (auto linked = link_layers(dir, layers); !linked) return linked;
-  return mount_links(dir, std::max(layers.size(), std::size_t{1}));
+  return mount_links(dir, std::max(layers.size(), std::size_t{1}), is_new);
 }
 
 Result<void> remount_root(const std::string& dir) {

@@ -25,6 +25,7 @@ namespace {
 
 constexpr std::int64_t kSpoolBlockBytes = std::int64_t{64} << 10;  // a line of conmon has at most 8 KiB of text
 constexpr std::int64_t kHoleBytes = std::int64_t{256} << 10;
+constexpr std::size_t kSmallestBlock = 1024;  // of file systems, in bytes
 constexpr std::size_t kEntryTextMax = LogMessages::kTextMax;
 constexpr std::int64_t kPositionBytesMax = 2 * kEntryTextMax + 256;
 
@@ -105,7 +106,7 @@ void add_piece(LogPiece piece, const SpooledLog& log, SpoolPosition& at, std::st
 // A full disk ends a write of conmon at a block of the file, and the next write that succeeds continues there. Returns
 // where that one begins in a line at `offset`; 0: the line is whole. A log that a container prints has earlier times.
 std::size_t after_torn_write(std::string_view line, std::int64_t offset) {
-  constexpr std::size_t kSmallestBlock = 1024, kHeadBytes = 64, kYearDigits = 4;
+  constexpr std::size_t kHeadBytes = 64, kYearDigits = 4;
   for (std::size_t at = kSmallestBlock - static_cast<std::size_t>(offset) % kSmallestBlock; at < line.size();
        at += kSmallestBlock) {
     const std::string_view head = line.substr(at, kHeadBytes);
@@ -298,12 +299,12 @@ class SpoolCopy {
     return save(std::move(next));
   }
 
-  // In place, by one call, and into space that is there: the end of the process or a full disk cannot tear it.
+  // One write in place, within a block or into allocated space: a kill or a full disk cannot tear it.
   Result<void> save(SpoolPosition next) {
     const std::string text = encode_position(next);
     const int fd = position_file_.get();
-    const bool grows = std::ssize(text) > size_of_file(position_file_);
-    if (grows && ::fallocate(fd, 0, 0, std::ssize(text)) != 0 && errno != EOPNOTSUPP)
+    const bool needs_blocks = text.size() > kSmallestBlock && std::ssize(text) > size_of_file(position_file_);
+    if (needs_blocks && ::fallocate(fd, 0, 0, std::ssize(text)) != 0 && errno != EOPNOTSUPP)
       return spool_fault(position_path());
     if (::pwrite(fd, text.data(), text.size(), 0) != std::ssize(text)) return spool_fault(position_path());
     at_ = std::move(next);

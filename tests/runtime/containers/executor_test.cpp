@@ -291,6 +291,27 @@ TEST_F(ExecutorTest, ContainersLiveOnAndAreFoundAgain) {
   EXPECT_EQ(exits_.count(ends.id()), 0U);  // recover() has said it
 }
 
+// A record of up to a page is overwritten, and a larger one replaced.
+TEST_F(ExecutorTest, TheNextDaemonReadsTheStartFromARecordOfAnySize) {
+  std::vector<std::pair<AssignedTask, WallTime>> started;
+  for (const auto& [variable_bytes, blanks_before] : {std::pair{1U, 0U}, {1U, 500U}, {1U, 5000U}, {5000U, 0U}}) {
+    auto task = script_task("sleep 1000");
+    task.mutable_spec()->mutable_container()->add_env("LONG=" + std::string(variable_bytes, 'x'));
+    const auto file = root_ / "data/containers" / prepare(task)->container_id / "record.json";
+    const std::string prepared = read_text(file);
+    std::ofstream{file} << std::string(blanks_before, ' ') << prepared;
+    ASSERT_TRUE(start(task));
+    started.emplace_back(task, record(task).started);
+  }
+  drop_executor();
+  open_executor();
+  for (const auto& [task, time] : started) {
+    EXPECT_TRUE(record(task).running);
+    EXPECT_EQ(record(task).set_aside, "");
+    EXPECT_EQ(record(task).started, time);
+  }
+}
+
 TEST_F(ExecutorTest, AnExitBetweenRecoveringAndListeningIsReported) {
   const auto task = script_task("sleep 1000");
   ASSERT_TRUE(prepare(task));
