@@ -95,6 +95,7 @@ class CrunExecutor::Core {
   FoundContainer resume(Container container);
 
   void begin(Order order);
+  WorkPool& pool_to_create(const PrepareRequest& request);
   void prepare_now(const Order& order, Turn turn);
   void pull_then_make(const Order& order, Turn turn);
   Result<ContainerInfo> make_pulled(const Order& order, const TaskPulls::Outcome& pulled);
@@ -162,6 +163,7 @@ class CrunExecutor::Core {
   bool has_resumed_standalone_ = false;     // recover() is called again whenever the node's agent starts
   std::vector<std::string> found_running_;  // tasks, by the last recover(); until the next on_exit()
   WorkPool workers_;
+  WorkPool creations_;  // see pool_to_create()
   TaskPulls pulls_;
   Lanes lanes_;
   WorkPool port_checks_{1};  // looks whether started tasks listen, which reads large files of /proc

@@ -7,9 +7,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <filesystem>
 #include <set>
+#include <thread>
 #include <utility>
 
 #include "actors/ports/start_failure.h"
@@ -37,6 +39,12 @@ namespace fs = std::filesystem;
 constexpr int kListenPauseMsMax = 10;
 constexpr int kListenLooks = 105;
 constexpr int kRouteLooks = 290, kRoutePauseMs = 100;  // further ones for a task with routes: 30 s in all
+
+// More at a time finish no sooner: they contend for the kernel's locks, and leave the one thread that makes their
+// sandboxes too little processor time.
+std::size_t creations_at_a_time(std::size_t workers) {
+  return std::min<std::size_t>(workers, 2 * std::max(2U, std::thread::hardware_concurrency()));
+}
 
 std::string first_program(const std::vector<std::string>& candidates) {
   for (const auto& path : candidates) {
@@ -136,6 +144,7 @@ CrunExecutor::Core::Core(Options options, Cgroups cgroups)
       crun_{crun_for(options_, cgroups_.mode())},
       builder_{bundle_settings(options_), *options_.images, cgroups_, volumes_, crun_},
       workers_{options_.workers, WorkPool::Stalls::replaced},
+      creations_{creations_at_a_time(options_.workers), WorkPool::Stalls::replaced},
       pulls_{options_.pullers},
       lanes_{workers_},
       checks_{crun_, watcher_},
@@ -153,6 +162,7 @@ CrunExecutor::Core::~Core() {
   watcher_.close();  // from here on nothing posts
   lanes_.wait_until_idle();
   pulls_.close();
+  creations_.close();
   workers_.close();
   for (const Container& container : table_.all())
     answer_stops(container, Refusal{Errc::unavailable, "the node is shutting down; the container keeps running"});
@@ -167,7 +177,17 @@ void CrunExecutor::Core::begin(Order order) {
       if (options_.defaults.limit_logs) log = with_size_limit(std::move(log));
     });
   }
-  lanes_.post(task, [this, order = std::move(order)](Turn turn) { prepare_now(order, std::move(turn)); });
+  lanes_.post(task, [this, order = std::move(order)](Turn turn) {
+    WorkPool& pool = pool_to_create(order.request);
+    if (pool.is_current()) return prepare_now(order, std::move(turn));
+    pool.post([this, order, turn = std::move(turn)] { prepare_now(order, turn); });
+  });
+}
+
+// Tasks come in hundreds, and have a queue of their own so that other steps do not wait behind them. It is not for
+// those with mounts, which may wait for storage instead of a processor.
+WorkPool& CrunExecutor::Core::pool_to_create(const PrepareRequest& request) {
+  return request.standalone || !request.task->spec().container().mounts().empty() ? workers_ : creations_;
 }
 
 void CrunExecutor::Core::prepare(PrepareRequest request, Done done) {
@@ -250,7 +270,7 @@ void CrunExecutor::Core::pull_then_make(const Order& order, Turn turn) {
       task.id(), pull_key(order.request),
       [this, request = order.request](const std::stop_token& stop) { return pull(request, stop); },
       [this, order, turn = std::move(turn)](const TaskPulls::Outcome& pulled) {
-        workers_.post([this, order, turn, pulled] { order.done(make_pulled(order, pulled)); });
+        pool_to_create(order.request).post([this, order, turn, pulled] { order.done(make_pulled(order, pulled)); });
       });
 }
 
