@@ -17,6 +17,7 @@ namespace skein::mesh {
 namespace {
 
 constexpr std::size_t kLeastRoom = 512;
+constexpr std::size_t kDatagramBytesMax = 65507, kMessageBytesMax = 65535;
 constexpr char kReverse[] = ".in-addr.arpa";
 constexpr std::string_view kReverse6 = ".ip6.arpa";
 
@@ -100,6 +101,21 @@ std::string wire(const ldns_pkt* packet) {
   return out;
 }
 
+// Keeps the records that fit, as Docker does, because some clients never ask again by TCP. Each pass drops the share
+// of records by which the message is too long; that share is never too large.
+std::string wire_within(ldns_pkt* reply, std::size_t bytes_max) {
+  std::string bytes = wire(reply);
+  ldns_rr_list* records = ldns_pkt_answer(reply);
+  while (bytes.size() > bytes_max && ldns_rr_list_rr_count(records) > 0) {
+    const std::size_t kept = ldns_rr_list_rr_count(records) * bytes_max / bytes.size();
+    while (ldns_rr_list_rr_count(records) > kept) ldns_rr_free(ldns_rr_list_pop_rr(records));
+    ldns_pkt_set_ancount(reply, static_cast<std::uint16_t>(kept));
+    ldns_pkt_set_tc(reply, true);
+    bytes = wire(reply);
+  }
+  return bytes;
+}
+
 Packet reply_to(const ldns_pkt* asked, const ldns_rr* question, DnsOutcome outcome) {
   Packet reply{ldns_pkt_new()};
   ldns_pkt_set_id(reply.get(), ldns_pkt_id(asked));
@@ -146,11 +162,7 @@ std::string dns_answer(const std::string& query, DnsOutcome outcome, const std::
     if (data != nullptr) add_record(reply.get(), question, v6 ? LDNS_RR_TYPE_AAAA : LDNS_RR_TYPE_A, std::move(data));
   }
   if (pointed != nullptr) add_record(reply.get(), question, LDNS_RR_TYPE_PTR, std::move(pointed));
-  std::string bytes = wire(reply.get());
-  if (room == 0 || bytes.size() <= room) return bytes;
-  const Packet cut = reply_to(asked.get(), question, outcome);
-  ldns_pkt_set_tc(cut.get(), true);
-  return wire(cut.get());
+  return wire_within(reply.get(), room == 0 ? kMessageBytesMax : std::min(room, kDatagramBytesMax));
 }
 
 }  // namespace skein::mesh

@@ -27,7 +27,7 @@ enum class DnsOutcome : unsigned char { answered, no_such_name, failed };
 std::optional<DnsQuestion> dns_question(const std::string& query);
 
 // Answers to `query`: addresses (of either family), or the name pointed to ("no such name" if it cannot be one in the
-// DNS). With `room` and too many, none and the sign to ask by TCP.
+// DNS). An answer that exceeds `room` (0: a message by TCP) has the first records and is marked as truncated.
 std::string dns_answer(const std::string& query, DnsOutcome outcome, const std::vector<std::string>& addresses,
                        const std::string& pointed_name, std::size_t room);
 

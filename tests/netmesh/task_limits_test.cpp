@@ -47,6 +47,25 @@ TEST(DnsAnswer, NamesThatCannotStandInTheDnsAreNoNames) {
     EXPECT_EQ(outcome_in(dns_answer(query, DnsOutcome::answered, {}, name, 0)), kNoSuchName) << name;
 }
 
+// RFC 1035: a header of 12 bytes, the question, and 16 bytes for each address whose name is compressed.
+TEST(DnsAnswer, HasAsManyAddressesAsFitAndIsMarkedIfSomeAreMissing) {
+  constexpr char kAddress = 1, kTruncated = 2;
+  const auto number = [](char byte) { return std::size_t{static_cast<unsigned char>(byte)}; };
+  for (const std::string& name : {std::string{"tasks.api"}, "tasks." + std::string(63, 'a') + ".blue"})
+    for (const std::size_t room : {512U, 1232U, 0U})
+      for (const std::size_t tasks : {1U, 30U, 31U, 50U, 500U, 5000U}) {
+        std::vector<std::string> addresses;
+        for (std::size_t n = 0; n < tasks; ++n) addresses.push_back(fmt::format("10.0.{}.{}", n / 256, n % 256));
+        const std::string query = question(name, kAddress);
+        const std::string answer = dns_answer(query, DnsOutcome::answered, addresses, {}, room);
+        const std::size_t fit = std::min(tasks, ((room == 0 ? 65535 : room) - query.size()) / 16);
+        SCOPED_TRACE(fmt::format("{} tasks, room {}", tasks, room));
+        ASSERT_EQ(answer.size(), query.size() + 16 * fit);
+        EXPECT_EQ(number(answer[6]) * 256 + number(answer[7]), fit);
+        EXPECT_EQ((answer[2] & kTruncated) != 0, fit < tasks);
+      }
+}
+
 class TaskLimitsTest : public testing::Test {
  protected:
   void SetUp() override {
