@@ -45,7 +45,7 @@ class Applying {
   Applied run(const std::vector<Step>& steps) {
     for (const Step& step : steps) {
       if (!std::holds_alternative<RemoveLink>(step)) remove_doomed();
-      note(text(step), std::visit([this](const auto& s) { return carry_out(s); }, step));
+      note(text_in_problem(step), std::visit([this](const auto& s) { return carry_out(s); }, step));
     }
     remove_doomed();
     if (!flows_.tasks.empty() || !flows_.ports.empty()) forget_flows();

@@ -243,7 +243,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
     if (!seen) return seen.refusal();
     plan = mesh::plan(wanted, index, state_->subnet->get(), balancer, *seen);
     mesh::hold_back_unconnected(wanted, problems, plan);
-    for (const mesh::Step& step : plan.steps) problems.push_back("not applied yet: " + mesh::text(step));
+    for (const mesh::Step& step : plan.steps) problems.push_back("not applied yet: " + mesh::text_in_problem(step));
   }
   mesh::expect_peers(plan, false, *seen);
   append(problems, update_proxy(wanted, index, *seen, plan));

@@ -123,6 +123,10 @@ std::string text(const Step& step) {
       step);
 }
 
+std::string text_in_problem(const Step& step) {
+  return std::holds_alternative<SaveMemory>(step) ? "save the addresses of tasks" : text(step);
+}
+
 bool leave_old_ways(const std::vector<Step>& undone) {
   std::set<std::string> absent;  // namespaces that are still to be made
   for (const Step& step : undone)

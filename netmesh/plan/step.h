@@ -1,7 +1,7 @@
 // Steps: the only things the mesh does to a node. The planner lists them in order; the applier carries each out.
 //
 // Every step can be repeated without harm, so a crash between two of them needs no undo. `space` names the namespace a
-// step works in (netns.h). text() is the form tests and problem reports use.
+// step works in (netns.h). text() is the form that tests use.
 #pragma once
 #include <set>
 #include <string>
@@ -94,6 +94,7 @@ EditServices service_edits(const std::string& space, const VirtualServices& want
 void apply_edits(const EditServices& step, VirtualServices& services);  // as the kernel does
 
 std::string text(const Step& step);
+std::string text_in_problem(const Step& step);  // without the addresses of all tasks
 
 // True if, while these steps are not done, packets may go to a task that has ended or is to get no new ones. What is
 // only not there yet leads nowhere.

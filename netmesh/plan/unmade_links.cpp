@@ -24,7 +24,7 @@ std::string task_of(const WantedNetwork& wanted, const Step& step) {
 }
 
 void refuse_if_failed(const std::string& task, const Step& step, const std::vector<std::string>& problems, Plan& plan) {
-  const std::string begins = text(step) + ": ";
+  const std::string begins = text_in_problem(step) + ": ";
   const auto why = std::ranges::find_if(problems, [&](const std::string& each) { return each.starts_with(begins); });
   if (why == problems.end()) return;
   std::string reason = *why;

@@ -18,7 +18,9 @@ constexpr const char* kMountsFile = "/proc/mounts";
 
 Result<void> outcome(int done, const char* name) {
   if (done >= 0 || errno == EEXIST) return {};
-  return Refusal{Errc::fault, std::string{"cannot create "} + name + ": " + ::strerror(errno)};
+  // overlayfs mounts a root read-only if it cannot create its work folder.
+  const char* why = errno == EROFS ? "the data root's disk was full or read-only" : ::strerror(errno);
+  return Refusal{Errc::fault, std::string{"cannot create "} + name + ": " + why};
 }
 
 }  // namespace

@@ -1,14 +1,16 @@
 #include "runtime/containers/oci/bundle_builder.h"
 
+#include <fcntl.h>
 #include <spdlog/spdlog.h>
-#include <sys/stat.h>
+#include <string.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <filesystem>
-#include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "events/base/files.h"
 #include "runtime/containers/files/docker_files.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/oci/image_health.h"
@@ -39,11 +41,9 @@ std::vector<Label> swarm_labels(const AssignedTask& task) {
 }
 
 Result<void> write_text(const std::string& path, const std::string& text) {
-  std::ofstream file{path};
-  ::chmod(path.c_str(), 0600);
-  file << text << std::flush;
-  if (file) return {};
-  return Refusal{Errc::fault, "cannot write " + path};
+  const UniqueFd file{::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600)};
+  if (file && write_all(file.get(), text)) return {};
+  return Refusal{Errc::fault, "cannot write " + path + ": " + ::strerror(errno)};
 }
 
 // Namespaces of another container in place of its own.
