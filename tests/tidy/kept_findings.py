@@ -57,6 +57,8 @@ class KeptFindings:
             with open(path, encoding="utf-8") as file:
                 return set(json.load(file))
         found = self._look(paths, flags)
+        if any("file not found" in line for line in found):  # installing a package changes no key
+            return found
         with open(path + ".new", "w", encoding="utf-8") as file:
             json.dump(sorted(found), file)
         os.rename(path + ".new", path)

@@ -57,6 +57,11 @@ class KeptFindingsTest(unittest.TestCase):
         self.assertTrue(self.ask("events/a.cpp"))
         self.assertTrue(self.ask("events/a.cpp", settings="more checks"))
 
+    def test_a_missing_header_is_not_remembered(self):
+        for found in ({"events/a.cpp:2: 'vector' file not found [clang-diagnostic-error]"}, set()):
+            kept = kept_findings.KeptFindings(Tree(self.root), "", mock.Mock(return_value=found))
+            self.assertEqual(kept.of(["events/a.cpp"], []), found)
+
     def test_a_header_of_others_changes_nothing(self):
         self.ask("events/a.cpp")
         self.write("events/b.h", "// another\n")
