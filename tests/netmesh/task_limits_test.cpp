@@ -54,8 +54,8 @@ TEST(DnsAnswer, HasAsManyAddressesAsFitAndIsMarkedIfSomeAreMissing) {
   for (const std::string& name : {std::string{"tasks.api"}, "tasks." + std::string(63, 'a') + ".blue"})
     for (const std::size_t room : {512U, 1232U, 0U})
       for (const std::size_t tasks : {1U, 30U, 31U, 50U, 500U, 5000U}) {
-        std::vector<std::string> addresses;
-        for (std::size_t n = 0; n < tasks; ++n) addresses.push_back(fmt::format("10.0.{}.{}", n / 256, n % 256));
+        std::vector<std::string> addresses(tasks);
+        for (std::size_t n = 0; n < tasks; ++n) addresses[n] = fmt::format("10.0.{}.{}", n / 256, n % 256);
         const std::string query = question(name, kAddress);
         const std::string answer = dns_answer(query, DnsOutcome::answered, addresses, {}, room);
         const std::size_t fit = std::min(tasks, ((room == 0 ? 65535 : room) - query.size()) / 16);
