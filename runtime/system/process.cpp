@@ -70,7 +70,7 @@ void default_signals() {
 [[gnu::no_sanitize_thread]] int child_main(void* argument) {
   auto* plan = static_cast<ChildPlan*>(argument);
   if (!plan->outlives) ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-  if (::getppid() != plan->parent) ::_exit(127);  // it died before that took hold
+  if (::getppid() != plan->parent) return 127;  // it died before that took hold
   default_signals();
   ::setsid();
   const sched_param lowest{.sched_priority = 1};
@@ -91,7 +91,7 @@ void default_signals() {
   for (const UniqueFd& fd : *plan->passed) ok = ok && ::dup2(fd.get(), number++) >= 0;
   if (ok) ::execve(plan->argv[0], plan->argv, plan->envp);
   plan->failed_errno = errno;
-  ::_exit(127);
+  return 127;  // in _exit(), ThreadSanitizer would finish its work for the whole daemon
 }
 
 // The intermediate process of a double fork.
