@@ -122,7 +122,7 @@ class DataRootTest(unittest.TestCase):
 
     def test_folders_may_have_names_that_are_not_ascii(self):
         node = self.lab.daemon()
-        node.data_root = os.path.join(node.home, "données 数据")
+        node.data_root = os.path.join(node.home, "données-数据")
         shell_image.load(node.start())
         for flags in ([], ["-t"], ["-v", "kept:/v"], ["-v", node.home + ":/home"]):
             self.assertEqual(node.docker("run", "--name", "says", *flags, SHELL, "echo", "hello"), "hello")
