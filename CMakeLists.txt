@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(skein VERSION 0.3.0 LANGUAGES C CXX)
+project(skein VERSION 0.4.0 LANGUAGES C CXX)
 
 # Build kinds: -DSKEIN_KIND=release (default), debug, asan, tsan, arm64 (by tools/build/build).
 set(SKEIN_KIND "release" CACHE STRING "release, debug, asan, tsan or arm64")

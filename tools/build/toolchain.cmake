@@ -3,6 +3,12 @@
 # Debian's GCC passes these options by default; conda-forge's does not. The package of debug symbols needs the build ID.
 add_link_options(LINKER:--build-id,--as-needed,--hash-style=gnu)
 
+# A libstdc++ that was configured for an old C library, as conda-forge's is, turns the deadline of every timed wait into
+# a time of the wall clock. A step of that clock then changes the wait, and a deadline of max() overflows and spins.
+# The waits are in headers, so these definitions also reach those of CAF and Asio.
+add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1 _GLIBCXX_USE_PTHREAD_MUTEX_CLOCKLOCK=1
+                        _GLIBCXX_USE_PTHREAD_RWLOCK_CLOCKLOCK=1)
+
 # The rest is for programs that are shipped. Cross builds (arm64.cmake) and clang (tools/fuzz) make only tests.
 if(NOT CMAKE_CXX_COMPILER_ID STREQUAL "GNU" OR CMAKE_CROSSCOMPILING)
   return()
