@@ -29,6 +29,7 @@ struct PoolContents {
   std::vector<HeldSnapshot> snapshots;  // the whole ones, by epoch and sequence
   std::uint64_t used_bytes = 0, pool_bytes = 0;
   bool short_of_space = false;
+  std::uint64_t data_bytes = 0;  // the part of `used_bytes` that the files take; 0: not measured
 };
 
 // At most one at a time for a volume. Each creates the pool if it needs one, and returns the contents afterwards.

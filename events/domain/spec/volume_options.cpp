@@ -81,10 +81,8 @@ Result<void> read_option(const std::string& key, const std::string& text, Option
 
 Result<Options> parse_options(const LabelList& typed) {
   Options options;
-  options.max_loss_ns = 0;
   for (const Label& option : typed)
     if (const Result<void> read = read_option(option.key(), option.value(), options); !read) return read.refusal();
-  if (options.max_loss_ns == 0) options.max_loss_ns = std::max(Options{}.max_loss_ns, 10 * options.interval_ns);
   return options;
 }
 

@@ -22,8 +22,8 @@ inline constexpr std::int64_t kHourNs = 3600 * kSecondNs;
 struct Options {
   std::uint64_t copies = 2;  // with the owner's
   std::int64_t interval_ns = 10 * kSecondNs;
-  std::int64_t failover_ns = 30 * kSecondNs;   // after the owner fell silent; 0: manual
-  std::int64_t max_loss_ns = 300 * kSecondNs;  // of an automatic failover; at least ten intervals by default
+  std::int64_t failover_ns = 30 * kSecondNs;  // after the owner fell silent; 0: manual
+  std::int64_t max_loss_ns = 0;               // of an automatic failover
   std::int64_t keep_hourly_ns = 24 * kHourNs, keep_daily_ns = 7 * 24 * kHourNs;
   std::int64_t size_bytes = 0;  // 0: the pool grows
   std::string from_volume;      // from=VOLUME@NUMBER: the first content
