@@ -1,5 +1,6 @@
 // World: what actors may know besides their mailbox: the time, random numbers and payloads. Immutable; any thread.
 #pragma once
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -21,6 +22,8 @@ struct World {
   std::shared_ptr<const CertificatePorts> certificates = {};          // null: a leader makes and orders none
   // The last jump forward before this reading of `clock`.
   std::function<ClockJump(WallTime now)> jump_before = [](WallTime) { return ClockJump{}; };
+  // The first term of the drill that this manager leads (actors/plan/node/drill.h); 0: it is no drill. Any thread.
+  std::function<std::uint64_t()> drill_since = [] { return std::uint64_t{0}; };
 };
 using WorldPtr = std::shared_ptr<const World>;
 

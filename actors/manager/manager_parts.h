@@ -41,6 +41,7 @@ struct ManagerParts {
   std::function<void(std::function<void()>)> archive_thread = {};
   std::function<std::vector<std::uint64_t>()> signed_sizes = {};
   std::shared_ptr<const CertificatePorts> certificates = {};  // null: it makes and orders none while it leads
+  std::function<std::uint64_t()> drill_since = {};            // as in World; empty: it is no drill
 };
 
 }  // namespace skein

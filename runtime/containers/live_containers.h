@@ -8,6 +8,7 @@
 #pragma once
 #include <sys/types.h>
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -24,7 +25,7 @@
 
 namespace skein {
 
-enum class PauseCause : unsigned char { user, commit, volume };
+enum class PauseCause : unsigned char { user, commit, volume, backup };
 
 struct TerminalSize {
   std::uint16_t rows = 0, columns = 0;  // 0: unknown
@@ -143,6 +144,10 @@ class LiveContainers {
   // It stays paused until each cause has ended. That of a commit also ends with the daemon.
   virtual Result<void> pause_for(const std::string& container, PauseCause /*cause*/) { return pause(container, true); }
   virtual Result<void> end_pause(const std::string& container, PauseCause /*cause*/) { return pause(container, false); }
+  // Starts a process that ends the pause for a backup when the result is closed, the daemon dies, or after `limit`.
+  virtual Result<UniqueFd> guard_backup_pause(const std::string&, std::chrono::seconds /*limit*/) {
+    return Refusal{Errc::unimplemented, "pausing containers is not supported"};
+  }
   // As the host's ps shows them; its arguments empty: -ef.
   virtual Result<ProcessList> processes(const std::string& container, const std::string& ps_arguments) const = 0;
   virtual Result<Usage> usage(const std::string& container) const = 0;

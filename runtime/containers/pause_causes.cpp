@@ -11,8 +11,8 @@
 namespace skein {
 namespace {
 
-constexpr std::array kPauseCauses{PauseCause::user, PauseCause::commit, PauseCause::volume};
-constexpr std::array kPauseFiles{"/paused-by-user", "/paused-for-commit", "/paused-for-volume"};
+constexpr std::array kPauseCauses{PauseCause::user, PauseCause::commit, PauseCause::volume, PauseCause::backup};
+constexpr std::array kPauseFiles{"/paused-by-user", "/paused-for-commit", "/paused-for-volume", "/paused-for-backup"};
 
 }  // namespace
 
