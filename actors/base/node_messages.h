@@ -23,6 +23,7 @@ struct TaskForNode {
   std::vector<std::pair<FilePtr, bool>> files;  // secrets (true) and configs that the spec refers to
   std::vector<NetworkPtr> node_networks{};      // its networks that are not overlays
   std::vector<AssignedVolumeHome> volume_homes{};
+  std::shared_ptr<const ImagePin> adopted_image{};  // if its spec has no pin: what other tasks of that spec have run
 };
 struct FlushAssignments {};
 struct MakeRoom {};

@@ -13,7 +13,9 @@
 
 namespace skein::problems {
 
-inline constexpr std::string_view kDiskLow = "node-disk-low";  // the code that a node may report of itself
+// The codes that a node may report of itself.
+inline constexpr std::string_view kDiskLow = "node-disk-low";
+inline constexpr std::string_view kDiskFilling = "node-disk-filling";
 // The codes that a manager may report of itself.
 inline constexpr const char* kLostPayloads = "manager-payloads";
 inline constexpr const char* kRetentionFails = "manager-retention";

@@ -159,6 +159,10 @@ class EventLog {
   // overwritten while the log is in use. Errc::fault names the file and what to do.
   virtual Result<void> verify_files() const { return {}; }
   virtual DiskUsage usage() const { return {}; }
+  // A log keeps disk space for itself, so that records can be dropped on a full disk. False: the disk has no space to
+  // refill it, and only records that lead to a drop should be appended. Any thread; does not wait for the disk.
+  virtual bool has_reserve() const { return true; }
+  virtual void refill_reserve() {}  // may wait for the disk
 
   // What is durable may not lie yet where it is to stay. True: call settle() soon, on another thread. An append
   // does it by itself, and takes longer, if nobody does. Both may be called during an append.

@@ -4,9 +4,22 @@
 #include "events/domain/spec/volume_options.h"
 
 namespace skein {
+namespace {
+
+const ServiceSpec& service_spec_in(const Event& event) {
+  return event.has_service_created() ? event.service_created().spec() : event.service_updated().spec();
+}
+
+bool has_resolved_image(const ServiceSpec& spec) {
+  const ImagePin& pin = spec.task().container().pin();
+  return pin.resolved_at_ns() != 0 || pin.adopted() || (pin.has_image() && pin.image().id().empty());
+}
+
+}  // namespace
 
 std::uint32_t level_of(const Event& event) {
-  const auto& spec = event.has_service_created() ? event.service_created().spec() : event.service_updated().spec();
+  const ServiceSpec& spec = service_spec_in(event);
+  if (has_resolved_image(spec)) return kResolvedImagesLevel;
   if (event.body_case() >= Event::kVolumeCreated && event.body_case() <= Event::kCertificateRemoved) return 2;
   if (spec.task().container().has_pin() || route::has_routes(spec) || volume::names_driver(spec)) return 2;
   switch (event.body_case()) {
@@ -47,7 +60,15 @@ std::uint32_t level_of(const Event& event) {
 }
 
 std::uint32_t level_of_release(std::string_view version) {
-  return version.starts_with("0.1.") || version.starts_with("0.2.") ? kFirstLogLevel : kLogLevel;
+  if (version.starts_with("0.1.") || version.starts_with("0.2.")) return kFirstLogLevel;
+  return version.starts_with("0.3.") ? 2 : kLogLevel;
+}
+
+void drop_resolved_image(Event& event) {
+  if (!has_resolved_image(service_spec_in(event))) return;
+  ServiceSpec& spec = event.has_service_created() ? *event.mutable_service_created()->mutable_spec()
+                                                  : *event.mutable_service_updated()->mutable_spec();
+  spec.mutable_task()->mutable_container()->clear_pin();
 }
 
 bool lower_to_first_level(Event& event) {

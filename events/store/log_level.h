@@ -13,13 +13,15 @@
 
 namespace skein {
 
-inline constexpr std::uint32_t kLogLevel = 2;  // of this release
+inline constexpr std::uint32_t kLogLevel = 3;  // of this release
 inline constexpr std::uint32_t kFirstLogLevel = 1;
+inline constexpr std::uint32_t kResolvedImagesLevel = 3;  // pins that deployments make (events/domain/image_pins.h)
 
 std::uint32_t level_of(const Event& event);
 std::uint32_t level_of_release(std::string_view version);  // what a node with this engine version can read
 // Gives the event the meaning that it has in earlier releases, where a command must not be refused. False: it has none.
 bool lower_to_first_level(Event& event);
+void drop_resolved_image(Event& event);  // likewise for kResolvedImagesLevel: the nodes then look the name up
 
 inline constexpr const char* kLogTooNew =
     "the managers of this swarm write a log that this version of skein cannot read; start a newer version";

@@ -61,6 +61,8 @@ struct Image {
   std::string step_json;                   // "container_config": the build step that made it; empty: none
   std::string last_tagged;                 // RFC 3339: when it was given a name on this node; empty: never
   WallTime named_at = {};  // from find(): when it got that name on this node; 0: the name came from another node
+  // From find(): when a user built, loaded or tagged it under that name here; 0: the name is a registry's or a copy.
+  WallTime own_since = {};
 };
 
 // Where one line of progress goes: Docker's jsonmessage objects (engine-api.md 4.4), one call a line.
@@ -70,6 +72,7 @@ using ByteSource = std::function<Result<std::size_t>(char* into, std::size_t siz
 
 struct RegistryCredentials {
   std::string username, password, identity_token, registry_token;
+  std::string server = {};  // for which the client gave them: a host or a URL; empty: it has not said
 };
 // Decodes an X-Registry-Auth header (base64url JSON); empty text: anonymous.
 Result<RegistryCredentials> parse_registry_auth(const std::string& header);
@@ -79,6 +82,7 @@ struct PullRequest {
   std::string platform;   // "linux/amd64"; empty: this machine's
   RegistryCredentials credentials;
   std::stop_token stop = {};  // cancels the pull, unless another caller waits for it
+  bool retries = true;        // of distribution(), after a failure that may pass
 };
 
 // What a registry says of a reference, for GET /distribution.
@@ -212,6 +216,10 @@ class ImageStore {
   // What the leader says. It is stored, so that it also holds while no leader is in reach.
   virtual void set_retention(const PruneRules&) {}
   virtual std::map<std::string, KeptImage> kept(WallTime /*now*/) const { return {}; }  // by id
+  // Notes which images are not `in_use` (ids), and returns those that have been unused for PruneRules::keep_ns. Never one
+  // that is kept(), or that has a name that a user gave it here.
+  virtual std::vector<Image> expired(const std::set<std::string>& /*in_use*/, WallTime /*now*/) { return {}; }
+  virtual void note_use(const std::string& /*id*/) {}  // between two calls of expired()
   // For pulls and pushes that begin from now on.
   virtual void set_registries(RegistrySettings) {}
   // The daemon ends: all requests to registries fail, also those in progress.

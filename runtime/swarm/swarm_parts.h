@@ -17,6 +17,7 @@
 
 namespace skein {
 
+class ClaimRegistry;
 class NodeActors;
 
 struct SwarmSettings {
@@ -46,6 +47,7 @@ struct SwarmParts {
   std::function<Result<UniqueFd>(const wire::Connect&)> connect = {};
   // Answers a serialised UsageRequest with a serialised NodeUsage, on another thread. Does not block.
   std::function<void(const std::string& request, std::function<void(std::string)> answer)> usage = {};
+  ClaimRegistry* claims = nullptr;  // null: images do not expire
 
   std::string dir() const { return settings.data_root + "/swarm"; }
 };
