@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstdlib>
@@ -21,6 +22,14 @@ constexpr std::int64_t kClockStepNs = 500'000'000;
 
 bool has_clock_stepped(const PassStart& earlier, const PassStart& later) {
   return std::abs((later.wall_ns - earlier.wall_ns) - (later.steady_ns - earlier.steady_ns)) > kClockStepNs;
+}
+
+constexpr off_t kSkippedHolesBytesMin = off_t{1} << 20;
+
+// Skipping the holes sends all data of a file. In later passes, rsync's differences may be less.
+bool is_worth_skipping_holes(const struct stat& file, bool is_first_pass) {
+  const off_t data = file.st_blocks * S_BLKSIZE;
+  return file.st_size - data >= std::max(kSkippedHolesBytesMin, is_first_pass ? 0 : 3 * data);
 }
 
 bool is_known_folder(const PassStart& previous, const std::string& path, ino_t inode) {
@@ -67,7 +76,8 @@ Result<ChangedFiles> find_changed_files(const std::string& folder, const PassSta
     } else if (is_new ||
                file.st_ctim.tv_sec * 1'000'000'000 + file.st_ctim.tv_nsec >= previous->wall_ns - margin.count()) {
       if (!found.is_all) found.list.append(path).push_back('\0');
-      found.bytes += static_cast<std::uint64_t>(file.st_size);
+      if (is_worth_skipping_holes(file, found.is_all)) found.sparse.push_back(path);
+      found.bytes += static_cast<std::uint64_t>(std::min(file.st_size, file.st_blocks * S_BLKSIZE));
     }
   }
   if (errno != 0) return failed(errno);

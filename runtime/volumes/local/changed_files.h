@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "events/base/result.h"
 #include "runtime/system/gate.h"
@@ -23,9 +24,10 @@ struct PassStart {
 
 struct ChangedFiles {
   PassStart start;
-  std::string list;     // of regular files, relative to the folder, each ended by a null byte
-  bool is_all = false;  // the previous pass is of no use, so `list` is empty
-  std::uint64_t bytes = 0;
+  std::string list;                 // of regular files, relative to the folder, each ended by a null byte
+  bool is_all = false;              // the previous pass is of no use, so `list` is empty
+  std::uint64_t bytes = 0;          // without holes
+  std::vector<std::string> sparse;  // those whose holes are worth skipping, also with `is_all`
 };
 
 // Flushes the folder's file system first. `previous`: of the last pass, if it is known and was complete.

@@ -8,6 +8,8 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <ranges>
+#include <set>
 #include <utility>
 
 #include "events/base/files.h"
@@ -17,6 +19,7 @@
 #include "runtime/volumes/local/changed_files.h"
 #include "runtime/volumes/local/incoming_copy.h"
 #include "runtime/volumes/local/rsync_programs.h"
+#include "runtime/volumes/local/sparse_files.h"
 
 namespace skein {
 namespace {
@@ -45,17 +48,38 @@ Result<void> check_plain(const Volume& volume, const std::string& hostname) {
   return {};
 }
 
-// Sends the listed files whatever their size and time, and then all that differs.
-Result<void> send_pass(const std::function<Result<void>(const RsyncRun&)>& send, RsyncRun run,
+// Unless it is empty, calls `send` with a file that has this text.
+Result<void> with_list(const std::string& text, const std::function<Result<void>(int fd)>& send) {
+  if (text.empty()) return send(-1);
+  const UniqueFd list{::memfd_create("files", MFD_CLOEXEC)};
+  if (!list || !write_all(list.get(), text) || ::lseek(list.get(), 0, SEEK_SET) != 0)
+    return Refusal{Errc::fault, std::string{"cannot list the changed files: "} + std::strerror(errno)};
+  return send(list.get());
+}
+
+// Sends the listed files whatever their size and time, and then all that differs. The sparse ones have been sent. At
+// rest they have their size and time, so rsync only gives them their owners, modes and links.
+Result<void> send_pass(const std::function<Result<void>(const RsyncRun&)>& send, const RsyncRun& run,
                        const ChangedFiles& changed) {
-  if (!changed.list.empty()) {
-    const UniqueFd list{::memfd_create("files", MFD_CLOEXEC)};
-    if (!list || !write_all(list.get(), changed.list) || ::lseek(list.get(), 0, SEEK_SET) != 0)
-      return Refusal{Errc::fault, std::string{"cannot list the changed files: "} + std::strerror(errno)};
-    if (auto sent = send({run.folder, true, list.get(), run.is_in_use}); !sent) return sent;
-  }
-  run.ignores_times = changed.is_all;
+  const std::set<std::string_view> sparse{changed.sparse.begin(), changed.sparse.end()};
+  std::string listed, excluded;
+  for (const auto path : std::views::split(changed.list, '\0'))
+    if (!path.empty() && !sparse.contains(std::string_view{path}))
+      listed.append(std::string_view{path}).push_back('\0');
+  for (const std::string& path : changed.sparse) excluded += rsync_pattern(path);
+  const auto send_listed = [&](int fd) { return send({run.folder, true, fd, run.is_in_use}); };
+  const auto send_all_but = [&](int fd) { return send({run.folder, changed.is_all, -1, run.is_in_use, fd}); };
+  if (auto sent = listed.empty() ? Result<void>{} : with_list(listed, send_listed); !sent) return sent;
+  if (auto sent = with_list(excluded, send_all_but); !sent || excluded.empty() || run.is_in_use) return sent;
   return send(run);
+}
+
+TransferProgram sparse_files_program(TransferProgram::Joined joined, std::function<Result<void>(int socket)> function) {
+  TransferProgram program;
+  program.process.argv = {"the copy of sparse files"};
+  program.joined = joined;
+  program.function = std::move(function);
+  return program;
 }
 
 }  // namespace
@@ -96,11 +120,34 @@ Result<void> LocalMoves::check_unused(const std::string& volume, const std::stri
   return {};
 }
 
+// rsync also copies the sparse files if that fails, as it does where a folder has taken the name of a file.
+Result<void> LocalMoves::send_changes(const LocalMoveOrder& order, const RsyncRun& run, ChangedFiles& changed,
+                                      const OnVolumeBytes& on_bytes) {
+  const Result<std::string> rsync = find_rsync(options_.rsync, "sending", order.move().from_hostname());
+  if (!rsync) return rsync.refusal();
+  TransferPart first;
+  std::uint64_t done = 0;
+  const auto transfer = [&](TransferProgram program) {
+    program.on_bytes = [&, before = done](std::uint64_t bytes) {
+      done = std::min(before + bytes, changed.bytes);
+      if (on_bytes) on_bytes(done, changed.bytes);
+    };
+    return options_.peers.transfer({order.move().to(), order.to_host()}, first, program);
+  };
+  first.set_sparse_files(order.move().index());
+  const auto send_sparse = [&](int socket) { return send_sparse_files(run.folder, changed.sparse, socket); };
+  if (!changed.sparse.empty()) {
+    const Result<void> sent = transfer(sparse_files_program(TransferProgram::Joined::output, send_sparse));
+    if (!sent && sent.refusal().code == Errc::exhausted) return sent;
+    if (!sent) changed.sparse.clear();
+  }
+  first.set_local_move(order.move().index());
+  return send_pass([&](const RsyncRun& each) { return transfer(rsync_sender(*rsync, each)); }, run, changed);
+}
+
 // After a failed pass nothing is known about the receiver's files: it may have lost power before its flush.
 Result<void> LocalMoves::copy(const LocalMoveOrder& order, bool is_last, const OnVolumeBytes& on_bytes) {
   const VolumeMove& move = order.move();
-  const Result<std::string> rsync = find_rsync(options_.rsync, "sending", move.from_hostname());
-  if (!rsync) return rsync.refusal();
   if (auto unused = check_unused(move.volume(), move.from_hostname(), !is_last); !unused) return unused;
   if (options_.volumes.is_lost(move.volume()))
     return Refusal{Errc::failed_precondition,
@@ -123,18 +170,8 @@ Result<void> LocalMoves::copy(const LocalMoveOrder& order, bool is_last, const O
     std::error_code error;
     std::filesystem::create_directories(folder, error);
   }
-  TransferPart first;
-  first.set_local_move(move.index());
-  std::uint64_t done = 0;
-  const auto send = [&](const RsyncRun& run) {
-    TransferProgram program = rsync_sender(*rsync, run);
-    program.on_bytes = [&, before = done](std::uint64_t bytes) {
-      done = std::min(before + bytes, changed->bytes);
-      if (on_bytes) on_bytes(done, changed->bytes);
-    };
-    return options_.peers.transfer({move.to(), order.to_host()}, first, program);
-  };
-  if (auto sent = send_pass(send, {.folder = folder, .is_in_use = !is_last}, *changed); !sent) return sent;
+  if (auto sent = send_changes(order, {.folder = folder, .is_in_use = !is_last}, *changed, on_bytes); !sent)
+    return sent;
   if (on_bytes) on_bytes(changed->bytes, changed->bytes);
   exchange_pass(move.index(), std::make_shared<const PassStart>(std::move(changed->start)));
   return check_unused(move.volume(), move.from_hostname(), !is_last);
@@ -160,6 +197,9 @@ Result<void> LocalMoves::receive(const VolumeMove& move, const IncomingTransfer&
   if (auto begun = incoming->begin_pass(move.volume()); !begun) return begun;
   Result<TransferProgram> program = rsync_receiver(*rsync, incoming->copy(), incoming->config());
   if (!program) return program.refusal();
+  if (transfer.first.has_sparse_files())
+    program = sparse_files_program(TransferProgram::Joined::input,
+                                   [&](int socket) { return receive_sparse_files(incoming->copy(), socket); });
   program->check = [&] { return incoming->check_space(move.to_hostname()); };
   const Result<void> received = transfer.run(*program);
   if (auto space = program->check(); !space || (!received && received.refusal().code == Errc::exhausted)) {

@@ -24,7 +24,9 @@
 namespace skein {
 
 class Volumes;
+struct ChangedFiles;
 struct PassStart;
+struct RsyncRun;
 
 class LocalMoves {
  public:
@@ -57,6 +59,8 @@ class LocalMoves {
 
  private:
   Result<void> copy(const LocalMoveOrder& order, bool is_last, const OnVolumeBytes& on_bytes);
+  Result<void> send_changes(const LocalMoveOrder& order, const RsyncRun& run, ChangedFiles& changed,
+                            const OnVolumeBytes& on_bytes);
   Result<void> install(const VolumeMove& move);
   Result<void> set_aside(const VolumeMove& move);
   Result<void> forget(const VolumeMove& move);

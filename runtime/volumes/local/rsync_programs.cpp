@@ -49,6 +49,17 @@ Result<std::string> find_rsync(const std::string& name, const std::string& side,
                  "rsync is missing on the " + side + " node " + hostname + ": install the package rsync there"};
 }
 
+// A backslash escapes only in a pattern that has a wildcard.
+std::string rsync_pattern(const std::string& path) {
+  const bool has_wildcard = path.find_first_of("*?[") != std::string::npos;
+  std::string pattern = "/";
+  for (const char c : path) {
+    if (has_wildcard && std::string_view{"*?[\\"}.contains(c)) pattern += '\\';
+    pattern += c;
+  }
+  return pattern + '\0';
+}
+
 TransferProgram rsync_sender(const std::string& rsync, const RsyncRun& run) {
   TransferProgram program;
   program.joined = TransferProgram::Joined::descriptor_3;
@@ -60,8 +71,9 @@ TransferProgram rsync_sender(const std::string& rsync, const RsyncRun& run) {
     argv.insert(argv.end(), {"--files-from=-", "--from0", "--ignore-missing-args"});
   else
     argv.emplace_back("--delete");
+  if (run.excluded_fd >= 0) argv.insert(argv.end(), {"--from0", "--exclude-from=-"});
   argv.insert(argv.end(), {run.folder + "/", "peer::volume/"});
-  program.process.in_fd = run.list_fd;
+  program.process.in_fd = std::max(run.list_fd, run.excluded_fd);
   // It may exit with 0 after an error of the receiver, which either end may print.
   program.has_succeeded = [is_in_use = run.is_in_use](int code, const std::string& errors) {
     return is_in_use ? has_rsync_finished(code) && are_errors_of_changes(errors) : code == 0 && errors.empty();

@@ -15,7 +15,10 @@ struct RsyncRun {
   bool ignores_times = false;  // compares the content of files with equal size and time too
   int list_fd = -1;            // only the files that this lists, and nothing is deleted; -1: all
   bool is_in_use = false;      // files may change or vanish meanwhile
+  int excluded_fd = -1;        // patterns of files that are left alone; not with `list_fd`
 };
+// For `excluded_fd`: it matches only this path, and has its end.
+std::string rsync_pattern(const std::string& path);
 TransferProgram rsync_sender(const std::string& rsync, const RsyncRun& run);
 
 // Writes the configuration to `config`. The program has its root in `folder`, and lets the caller only write.

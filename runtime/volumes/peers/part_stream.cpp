@@ -9,15 +9,19 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include <sys/eventfd.h>
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
+#include <future>
 #include <optional>
 #include <utility>
 
 #include "events/base/files.h"
 #include "events/base/unique_fd.h"
+#include "runtime/attempts/caught.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
 namespace {
@@ -58,6 +62,7 @@ class ProgramJoin {
   std::string name() const { return program_.process.argv[0].substr(program_.process.argv[0].rfind('/') + 1); }
   bool can_write() const { return stream_.writing != Step::pending; }
   std::string errors() const;
+  Result<void> start_function(UniqueFd socket);
   void reap();
   void deliver();
   void forward();
@@ -70,6 +75,8 @@ class ProgramJoin {
   const TransferProgram& program_;
   UniqueFd socket_, errors_, process_;
   pid_t pid_ = 0;
+  std::optional<WorkPool> thread_;  // of a function; `process_` is then signalled at its end
+  std::future<int> function_code_;
   std::optional<int> code_;
   std::size_t delivered_ = 0;  // of the incoming part
   std::uint64_t sent_ = 0;
@@ -82,9 +89,11 @@ Result<void> ProgramJoin::start() {
   std::array<int, 2> ends{};
   if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0) return failed();
   socket_.reset(ends[0]);
-  const UniqueFd other{ends[1]};
+  UniqueFd other{ends[1]};
   errors_.reset(::memfd_create("errors", MFD_CLOEXEC));
   if (!errors_) return failed();
+  has_output_ended_ = program_.joined == Joined::input;
+  if (program_.function) return start_function(std::move(other));
   ProcessSpec spec = program_.process;
   spec.err_fd = errors_.get();
   if (program_.joined == Joined::descriptor_3) spec.sync_fd = other.get();
@@ -95,12 +104,33 @@ Result<void> ProgramJoin::start() {
   pid_ = *pid;
   process_.reset(static_cast<int>(::syscall(SYS_pidfd_open, pid_, 0)));
   if (!process_) return failed();
-  has_output_ended_ = program_.joined == Joined::input;
+  return {};
+}
+
+Result<void> ProgramJoin::start_function(UniqueFd socket) {
+  process_.reset(::eventfd(0, EFD_CLOEXEC));
+  if (!process_) return Refusal{Errc::fault, "cannot start " + name() + ": " + std::strerror(errno)};
+  const auto code = std::make_shared<std::promise<int>>();
+  function_code_ = code->get_future();
+  thread_.emplace(1).post([this, code, socket = std::make_shared<UniqueFd>(std::move(socket))] {
+    const Result<void> result = caught([&] { return program_.function(socket->get()); });
+    if (!result) write_all(errors_.get(), result.refusal().text);
+    socket->reset();
+    code->set_value(result ? 0 : 1);
+    ::eventfd_write(process_.get(), 1);
+  });
   return {};
 }
 
 // The program leads a process group, whose id is not used again before it has been waited for.
 void ProgramJoin::reap() {
+  if (function_code_.valid()) {
+    if (function_code_.wait_for(std::chrono::seconds{0}) != std::future_status::ready)
+      ::shutdown(socket_.get(), SHUT_RDWR);
+    code_ = function_code_.get();
+    thread_.reset();
+    process_.reset();
+  }
   if (pid_ == 0) return;
   ::kill(-pid_, SIGKILL);
   code_ = wait_for(std::exchange(pid_, 0));
@@ -150,9 +180,10 @@ void ProgramJoin::forward() {
     return;
   }
   data.resize(static_cast<std::size_t>(count));
+  if (program_.filter) data = program_.filter(data);
   sent_ += data.size();
   moved_at_ = Steady::now();
-  if (stream_.writing != Step::failed) stream_.write();
+  if (stream_.writing != Step::failed && !data.empty()) stream_.write();
 }
 
 Result<void> ProgramJoin::judge() const {

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 
 #include "events/base/result.h"
 #include "runtime/system/process.h"
@@ -29,6 +30,10 @@ struct TransferProgram {
   // Called ten times a second, and after each part that arrives. A refusal ends the transfer.
   std::function<Result<void>()> check = {};
   std::function<void(std::uint64_t sent_bytes)> on_bytes = {};  // twice a second at most
+  // Replaces each part of the output before it is sent.
+  std::function<std::string(std::string_view)> filter = {};
+  // Set: it runs on a thread in place of the process, whose argv[0] only names it. It ends when its socket does.
+  std::function<Result<void>(int socket)> function = {};
   // For a program that hangs while both nodes answer: how long no byte may pass. A flush counts too.
   std::chrono::milliseconds idle_max = std::chrono::minutes{10};
 };
