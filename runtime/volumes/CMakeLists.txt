@@ -11,4 +11,4 @@ target_compile_options(skein_volume_stubs PRIVATE ${skein_abseil_flags})
 target_link_libraries(skein_volume_stubs PUBLIC skein_proto skein::grpc)
 
 skein_library(skein_volumes DEPS skein_volume_stubs skein_wire skein_containers skein_system skein_input OpenSSL::Crypto
-              spdlog::spdlog fmt::fmt nlohmann_json::nlohmann_json)
+              skein::isal spdlog::spdlog fmt::fmt nlohmann_json::nlohmann_json)

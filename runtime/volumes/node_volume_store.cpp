@@ -21,6 +21,7 @@
 #include "runtime/volumes/pools/pool_programs.h"
 #include "runtime/volumes/pools/pool_set.h"
 #include "runtime/volumes/pools/subvolumes.h"
+#include "runtime/volumes/pools/zero_writes.h"
 
 namespace skein {
 namespace {
@@ -210,6 +211,9 @@ void DiskVolumeStore::send(VolumePeer peer, SnapshotOffered offer, OnVolumeBytes
     if (!sender) return Result<void>{sender.refusal()};
     TransferProgram program{*sender, TransferProgram::Joined::output};
     if (on_bytes) program.on_bytes = [&on_bytes](std::uint64_t bytes) { on_bytes(bytes, 0); };
+    pools::ZeroWrites zeros;  // a whole snapshot has no holes, and so any `btrfs receive` takes it
+    if (!first.snapshot().parent().empty())
+      program.filter = [&zeros](std::string_view part) { return zeros.pass(part); };
     const Result<void> sent = peers_.transfer(peer, first, program);
     return !sent && sent.refusal().code == Errc::already_exists ? Result<void>{} : sent;
   });
@@ -254,7 +258,8 @@ Result<void> DiskVolumeStore::take_transfer(const IncomingTransfer& transfer) {
   if (!actor) return Refusal{Errc::unavailable, "this node's part in the swarm is stopping"};
   if (!transfer.first.has_snapshot()) {
     const Result<VolumeMove> move = ask_authority<VolumeMove>(*gate_, [&](auto reply) {
-      actor->may_receive_local(transfer.caller, transfer.first.local_move(), std::move(reply));
+      const std::uint64_t index = std::max(transfer.first.local_move(), transfer.first.sparse_files());
+      actor->may_receive_local(transfer.caller, index, std::move(reply));
     });
     return move ? moves_.receive(*move, transfer) : move.refusal();
   }

@@ -21,10 +21,6 @@
 namespace skein::pools {
 namespace {
 
-constexpr std::uint64_t kPoolMiB = std::uint64_t{1} << 20;
-constexpr std::uint64_t kFirstPoolBytes = 1024 * kPoolMiB;
-constexpr std::uint64_t kKeptFreeBytesMin = 512 * kPoolMiB;  // or a quarter of the pool
-constexpr std::uint64_t kGrowthBytes = 256 * kPoolMiB, kGrowthBytesMin = 64 * kPoolMiB;
 constexpr std::uint64_t kNearlyFullBytesMin = 16 * kPoolMiB;  // or a twentieth of the pool
 
 Refusal bad_snapshot_name(const std::string& name) {
@@ -60,7 +56,8 @@ Result<bool> Pool::open(bool creates) {
     for (const char* folder : {"snapshots", "markers"})
       if (::mkdir(path(folder).c_str(), 0700) != 0 && errno != EEXIST) return cannot("create " + path(folder));
   }
-  if (size != 0) note_growth(size >= space->total_bytes + kPoolMiB ? file_.grow(size, size) : Result<void>{});
+  if (size != 0 && space->is_ahead_of_reserve()) file_.fit(size, false);
+  if (size >= std::min(space->total_bytes, space->reserved_bytes) + kPoolMiB) note_growth(file_.grow(size, size));
   if (size == 0 && cannot_grow_) keep_space_free();
   if (!was_mounted) sweep();
   (void)mark_replayed_writes();  // a full pool must open; take() reports the failure
@@ -97,22 +94,6 @@ Result<void> Pool::remount() {
   const Result<PoolSpace> space = file_.space();
   if (space && !space->is_read_only) return {};
   return Refusal{Errc::fault, trouble};
-}
-
-void Pool::note_growth(const Result<void>& grown) {
-  if (!cannot_grow_.exchange(!grown) && !grown)
-    spdlog::warn("volumes: pool cannot grow volume={:?} error={:?}", name_, grown.refusal().text);
-}
-
-void Pool::keep_space_free() {
-  file_.fill_holes();
-  if (size_bytes_ != 0) return;
-  const Result<PoolSpace> space = file_.space();
-  if (!space || space->is_read_only) return;
-  const std::uint64_t taken = space->total_bytes - space->unallocated_bytes;
-  const std::uint64_t needed = taken + std::max(kKeptFreeBytesMin, taken / 3);
-  if (space->total_bytes >= needed) return note_growth({});
-  note_growth(file_.grow(needed + kGrowthBytes, space->total_bytes + kGrowthBytesMin));
 }
 
 // ---- reading -------------------------------------------------------------------------------------------------------
@@ -178,8 +159,10 @@ Result<PoolContents> Pool::contents(bool flushes) {
   }
   const Result<PoolSpace> space = file_.space();
   if (!space) return space.refusal();
-  now.pool_bytes = space->total_bytes;
-  now.used_bytes = space->total_bytes - std::min(space->total_bytes, space->free_bytes);
+  measure_data(*space);
+  now.pool_bytes = size_bytes_ != 0 ? space->total_bytes : space->reserved_bytes;
+  now.used_bytes = space->used_bytes();
+  now.data_bytes = data_bytes_;
   const bool is_nearly_full = space->free_bytes < std::max(kNearlyFullBytesMin, space->total_bytes / 20);
   now.short_of_space = size_bytes_ != 0 ? is_nearly_full : cannot_grow_ && space->free_bytes < kKeptFreeBytesMin;
   return now;
@@ -282,7 +265,7 @@ Result<void> Pool::drop(const std::vector<std::string>& names) {
     if (::unlink(path("markers/" + name).c_str()) != 0 && errno != ENOENT) return cannot("delete snapshot " + name);
   }
   sweep();
-  return flush_file_system(file_.root());
+  return free_deleted_subvolumes(file_.root());
 }
 
 Result<void> Pool::discard() {
@@ -298,17 +281,23 @@ Result<std::string> Pool::begin_receive(const SnapshotOffered& offer) {
   if (!is_plain_name(name)) return bad_snapshot_name(name);
   if (read_marker(name)) return Refusal{Errc::already_exists, "this node has snapshot " + name + " already"};
   if (receiving_.contains(name)) return Refusal{Errc::conflict, "snapshot " + name + " is still being received"};
-  if (!offer.parent().empty())
-    if (const Result<std::string> parent = snapshot_folder(offer.parent()); !parent) return parent.refusal();
   sweep();
+  if (!offer.parent().empty()) {
+    const Result<std::string> parent = snapshot_folder(offer.parent());
+    if (!parent) return parent.refusal();
+    // Before version 6.3, `btrfs receive` finds shared extents only in a parent that was received.
+    if (Result<void> made = stand_in_as_received(*parent, path("snapshots/.parent")); !made) return made.refusal();
+  }
   ::unlink(path("markers/" + name).c_str());
   receiving_.insert(name);
+  is_receiving_ = true;
   return path("snapshots");
 }
 
 // The sender may have made the stream up. `_data` is mounted into containers and backed up, so it must be no link.
 Result<void> Pool::end_receive(const HeldSnapshot& snapshot, const Result<void>& received) {
   receiving_.erase(snapshot.name());
+  is_receiving_ = !receiving_.empty();
   if (!file_.is_mounted()) return Refusal{Errc::not_found, "volume " + name_ + " was removed from this node"};
   const std::string folder = path("snapshots/" + snapshot.name());
   Result<void> result = received ? flush_file_system(file_.root()) : received;

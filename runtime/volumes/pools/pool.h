@@ -3,6 +3,7 @@
 //   live-EPOCH/_data   the writable data
 //   snapshots/NAME     read-only; the root of `btrfs receive`
 //   markers/NAME       a link whose target is the HeldSnapshot in base64. A full pool still has room for a link
+//   snapshots/.parent  stands in for the parent of the snapshot that is being received
 //   draft/             what becomes the writable data
 //   adopted            a complete copy of the plain volume, which has its own name until this one is renamed
 //   kept-EPOCH         former writable data that contains subvolumes
@@ -22,6 +23,10 @@
 #include "runtime/volumes/pools/pool_file.h"
 
 namespace skein::pools {
+
+inline constexpr std::uint64_t kPoolMiB = std::uint64_t{1} << 20;
+inline constexpr std::uint64_t kFirstPoolBytes = 1024 * kPoolMiB;   // without `size`
+inline constexpr std::uint64_t kKeptFreeBytesMin = 512 * kPoolMiB;  // in such a pool; or a quarter of it
 
 std::string data_folder(const std::string& pools_folder, const std::string& id, std::uint64_t epoch);
 
@@ -60,7 +65,7 @@ class Pool {
   Result<std::string> begin_receive(const SnapshotOffered& offer);
   Result<void> end_receive(const HeldSnapshot& snapshot, const Result<void>& received);
 
-  // Any thread. Grows a pool without a size if little of it is free.
+  // Any thread. Grows the pool if little of it is free.
   void keep_space_free();
   bool is_written() const { return writers_ > 0 || !users_().empty(); }
   void count_writer(int change) { writers_ += change; }
@@ -79,6 +84,8 @@ class Pool {
   Result<void> remount();
   Result<void> mark_replayed_writes();
   void note_growth(const Result<void>& grown);
+  void measure_data(const PoolSpace& space);
+  void keep_size_free(const PoolSpace& space);
   void sweep() const;
   Result<void> build_draft(const Fill& build, const std::string& final_path);
 
@@ -88,7 +95,9 @@ class Pool {
   const Gate& gate_;
   std::atomic<std::uint64_t> size_bytes_{0};  // 0: it grows
   std::atomic<int> writers_{0};               // other than containers
-  std::atomic<bool> cannot_grow_{false};
+  std::atomic<bool> cannot_grow_{false}, is_receiving_{false};
+  std::atomic<std::uint64_t> data_bytes_{0}, measured_at_bytes_{0};  // of the files, and of the pool at that time
+  std::atomic<std::int64_t> next_measuring_ns_{0};
   bool may_have_unmarked_writes_ = true;  // see mark_replayed_writes()
   std::set<std::string> receiving_;
 };

@@ -10,9 +10,16 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <fmt/ranges.h>
+#include <linux/btrfs_tree.h>
 #include <algorithm>
 #include <cerrno>
+#include <charconv>
 #include <cstdio>
+#include <cstring>
+#include <limits>
+#include <span>
+#include <utility>
 
 #include "events/base/ascii.h"
 #include "events/base/files.h"
@@ -29,6 +36,7 @@ namespace {
 constexpr std::size_t kPlainNameBytesMax = 200;
 constexpr std::uint64_t kFileUnitBytes = std::uint64_t{1} << 20;
 constexpr std::uint64_t kHostKeepsBytesMax = std::uint64_t{1} << 30;  // or a twentieth of a smaller disk
+constexpr std::uint64_t kOfferedBytesMin = std::uint64_t{1} << 30, kOfferedBytesMax = std::uint64_t{1} << 40;
 constexpr std::string_view kImageSuffix = ".img";
 
 std::string size_text(std::uint64_t bytes) { return binary_size(static_cast<std::int64_t>(bytes)); }
@@ -42,6 +50,53 @@ void unmount_at(const std::string& point) {
 
 std::uint64_t left_to_others(const struct statvfs& disk) {
   return std::min<std::uint64_t>(kHostKeepsBytesMax, disk.f_blocks * disk.f_frsize / 20);
+}
+
+std::uint64_t spare_bytes(const struct statvfs& disk) {
+  const std::uint64_t free = disk.f_bavail * disk.f_frsize;
+  return free - std::min(free, left_to_others(disk));
+}
+
+std::uint64_t whole_units(std::uint64_t bytes) { return bytes / kFileUnitBytes * kFileUnitBytes; }
+
+std::uint64_t reserved_of(const struct stat& file) {
+  return whole_units(static_cast<std::uint64_t>(std::min(file.st_size, file.st_blocks * S_BLKSIZE)));
+}
+
+// Where the last chunk of data or metadata ends in the file.
+std::optional<std::uint64_t> end_of_chunks(int root) {
+  for (std::uint64_t end = 0;;) {
+    btrfs_ioctl_search_args search = {};
+    search.key.tree_id = BTRFS_DEV_TREE_OBJECTID;
+    search.key.min_objectid = search.key.max_objectid = 1;  // the device
+    search.key.min_type = search.key.max_type = BTRFS_DEV_EXTENT_KEY;
+    search.key.min_offset = end;
+    search.key.max_offset = search.key.max_transid = std::numeric_limits<std::uint64_t>::max();
+    search.key.nr_items = std::numeric_limits<std::uint32_t>::max();
+    if (::ioctl(root, BTRFS_IOC_TREE_SEARCH, &search) != 0) return std::nullopt;
+    if (search.key.nr_items == 0) return end;
+    btrfs_ioctl_search_header header = {};
+    btrfs_dev_extent extent = {};
+    const char* last = search.buf + (search.key.nr_items - 1) * (sizeof header + sizeof extent);
+    std::memcpy(&header, last, sizeof header);
+    std::memcpy(&extent, last + sizeof header, sizeof extent);
+    end = header.offset + std::max<std::uint64_t>(le64toh(extent.length), 1);
+  }
+}
+
+// statvfs() counts a write only when it reaches the disk.
+std::uint64_t bytes_in_cache(int root) {
+  btrfs_ioctl_fs_info_args info = {};
+  if (::ioctl(root, BTRFS_IOC_FS_INFO, &info) != 0) return 0;
+  const auto part = [&](std::size_t at, std::size_t count) {
+    return fmt::join(std::span{info.fsid}.subspan(at, count), "");
+  };
+  const std::string text =
+      read_text(fmt::format("/sys/fs/btrfs/{:02x}-{:02x}-{:02x}-{:02x}-{:02x}/allocation/data/bytes_may_use",
+                            part(0, 4), part(4, 2), part(6, 2), part(8, 2), part(10, 6)));
+  std::uint64_t bytes = 0;
+  std::from_chars(text.data(), text.data() + text.size(), bytes);
+  return bytes;
 }
 
 }  // namespace
@@ -84,13 +139,12 @@ Result<void> PoolFile::reserve(int file, std::uint64_t bytes, std::uint64_t leas
   struct stat info = {};
   struct statvfs disk = {};
   if (::fstat(file, &info) != 0 || ::fstatvfs(file, &disk) != 0) return cannot("examine " + image_);
-  const auto units = [](std::uint64_t count) { return count / kFileUnitBytes * kFileUnitBytes; };
   const auto has = static_cast<std::uint64_t>(info.st_size);
   const std::uint64_t free = disk.f_bavail * disk.f_frsize;
   const std::uint64_t kept = left_to_others(disk);
-  const std::uint64_t gets = units(std::min(bytes, has + free - std::min(free, kept)));
-  if (has >= units(bytes)) return {};
-  if (gets < units(least_bytes))
+  const std::uint64_t gets = whole_units(std::min(bytes, has + spare_bytes(disk)));
+  if (has >= whole_units(bytes)) return {};
+  if (gets < whole_units(least_bytes))
     return Refusal{Errc::exhausted,
                    fmt::format("the volume needs {} more in {}, where {} are free, of which {} are left to others",
                                size_text(least_bytes - has), folder_, size_text(free), size_text(kept))};
@@ -104,16 +158,44 @@ Result<void> PoolFile::reserve(int file, std::uint64_t bytes, std::uint64_t leas
   return {};
 }
 
-// Not posix_fallocate(), which may write into the mounted file.
-void PoolFile::fill_holes() const {
-  constexpr off_t kBlockBytes = 512;
+// Not posix_fallocate(), which may write into the mounted file. What fails is tried again by the next call.
+void PoolFile::fit(std::uint64_t least_bytes, bool offers) const {
+  const Result<UniqueFd> root = open_root();
+  const UniqueFd file{::open(image_.c_str(), O_RDWR | O_CLOEXEC)};
   struct stat info = {};
   struct statvfs disk = {};
-  if (::stat(image_.c_str(), &info) != 0 || info.st_blocks * kBlockBytes >= info.st_size) return;
-  const auto missing = static_cast<std::uint64_t>(info.st_size - info.st_blocks * kBlockBytes);
-  const UniqueFd file{::open(image_.c_str(), O_RDWR | O_CLOEXEC)};
-  if (file && ::fstatvfs(file.get(), &disk) == 0 && disk.f_bavail * disk.f_frsize >= missing + left_to_others(disk))
-    (void)::fallocate(file.get(), FALLOC_FL_KEEP_SIZE, 0, info.st_size);
+  if (!root || !file || ::flock(root->get(), LOCK_EX) != 0 || ::fstat(file.get(), &info) != 0) return;
+  const auto size = static_cast<std::uint64_t>(info.st_size);
+  if (!offers && reserved_of(info) == size) return;
+  const std::optional<std::uint64_t> chunks = end_of_chunks(root->get());
+  if (!chunks || ::fstatvfs(file.get(), &disk) != 0) return;
+  const std::uint64_t needed = std::min(
+      size, std::max({whole_units(least_bytes), reserved_of(info), whole_units(*chunks + kFileUnitBytes - 1)}));
+  const std::uint64_t missing = needed - reserved_of(info);
+  const bool is_reserved =
+      missing == 0 || (missing <= spare_bytes(disk) &&
+                       ::fallocate(file.get(), FALLOC_FL_KEEP_SIZE, 0, static_cast<off_t>(needed)) == 0);
+  std::uint64_t offered = offers && is_reserved ? std::min((spare_bytes(disk) - missing) / 2, kOfferedBytesMax) : 0;
+  if (offered < kOfferedBytesMin) offered = 0;
+  const std::uint64_t ahead = size - needed;
+  if (ahead < offered - offered / 4 || ahead > offered + offered / 4)
+    (void)resize(root->get(), file.get(), whole_units(needed + offered));
+}
+
+// The file system is never larger than its file.
+Result<void> PoolFile::resize(int root, int file, std::uint64_t bytes) const {
+  const auto resize_file = [&]() -> Result<void> {
+    if (::ftruncate(file, static_cast<off_t>(bytes)) != 0 || ::fsync(file) != 0) return cannot("resize " + image_);
+    return update_loop_size(image_);
+  };
+  const bool shrinks = std::cmp_less(bytes, ::lseek(file, 0, SEEK_END));
+  if (Result<void> grown = shrinks ? Result<void>{} : resize_file(); !grown) return grown;
+  btrfs_ioctl_vol_args size = {};
+  std::to_string(bytes).copy(size.name, sizeof size.name - 1);
+  if (::ioctl(root, BTRFS_IOC_RESIZE, &size) != 0) return cannot("resize " + root_);
+  if (!shrinks) return {};
+  const Result<void> committed = flush_file_system(root_);
+  return committed ? resize_file() : committed;
 }
 
 Result<void> PoolFile::create(std::uint64_t bytes, const Gate& gate) const {
@@ -190,10 +272,13 @@ Result<PoolSpace> PoolFile::space() const {
   btrfs_ioctl_dev_info_args device = {};
   device.devid = 1;
   struct statvfs info = {};
-  if (::ioctl(root->get(), BTRFS_IOC_DEV_INFO, &device) != 0 || ::fstatvfs(root->get(), &info) != 0)
+  struct stat file = {};
+  if (::ioctl(root->get(), BTRFS_IOC_DEV_INFO, &device) != 0 || ::fstatvfs(root->get(), &info) != 0 ||
+      ::stat(image_.c_str(), &file) != 0)
     return cannot("examine " + root_);
-  return PoolSpace{device.total_bytes, info.f_bavail * info.f_frsize, device.total_bytes - device.bytes_used,
-                   (info.f_flag & ST_RDONLY) != 0};
+  const std::uint64_t free = info.f_bavail * info.f_frsize;
+  return PoolSpace{device.total_bytes, free - std::min(free, bytes_in_cache(root->get())),
+                   device.total_bytes - device.bytes_used, reserved_of(file), (info.f_flag & ST_RDONLY) != 0};
 }
 
 // Each step may be repeated. The lock is on the root, because the loop device holds the one on the file.
@@ -203,11 +288,7 @@ Result<void> PoolFile::grow(std::uint64_t bytes, std::uint64_t least_bytes) cons
   const UniqueFd file{::open(image_.c_str(), O_RDWR | O_CLOEXEC)};
   if (!file || ::flock(root->get(), LOCK_EX) != 0) return cannot("open " + image_);
   if (Result<void> reserved = reserve(file.get(), bytes, least_bytes); !reserved) return reserved;
-  if (Result<void> seen = update_loop_size(image_); !seen) return seen;
-  btrfs_ioctl_vol_args size = {};
-  std::string_view{"max"}.copy(size.name, sizeof size.name - 1);
-  if (::ioctl(root->get(), BTRFS_IOC_RESIZE, &size) != 0) return cannot("enlarge " + root_);
-  return {};
+  return resize(root->get(), file.get(), static_cast<std::uint64_t>(::lseek(file.get(), 0, SEEK_END)));
 }
 
 }  // namespace skein::pools

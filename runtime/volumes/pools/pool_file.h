@@ -3,10 +3,11 @@
 //   <folder>/NAME.ID.img   the file; NAME.ID.new while it is made
 //   <folder>/ID            the mount point, which exists only while it is used
 //
-// Invariants: all of the file's space is reserved. It has at most one loop device, which holds a lock on it, and which
-// the kernel releases with the last mount. The mount outlives the daemon.
-// Threads: space() and grow() at any time; the others one at a time. Calls block.
+// Invariants: the file's space is reserved, except for what fit() offers. It has at most one loop device, which holds a
+// lock on it, and which the kernel releases with the last mount. The mount outlives the daemon.
+// Threads: space(), fit() and grow() at any time; the others one at a time. Calls block.
 #pragma once
+#include <algorithm>
 #include <cstdint>
 #include <string>
 #include <vector>
@@ -27,9 +28,12 @@ inline std::string folder_in(const std::string& data_root) { return data_root + 
 
 struct PoolSpace {
   std::uint64_t total_bytes = 0, free_bytes = 0;
-  // Not yet given to data or metadata. Unlike `free_bytes`, it falls at a write, and not when that reaches the disk.
-  std::uint64_t unallocated_bytes = 0;
-  bool is_read_only = false;  // btrfs has met an error
+  std::uint64_t unallocated_bytes = 0;  // not yet given to data or metadata
+  std::uint64_t reserved_bytes = 0;     // on the node's disk
+  bool is_read_only = false;            // btrfs has met an error
+
+  std::uint64_t used_bytes() const { return total_bytes - std::min(total_bytes, free_bytes); }
+  bool is_ahead_of_reserve() const { return reserved_bytes < total_bytes; }
 };
 
 class PoolFile {
@@ -48,14 +52,16 @@ class PoolFile {
   Result<void> set_aside(const char* suffix) const;  // unmounts it, and adds this to the name of its file
   void unmount() const;
 
-  // Reserves again what `fstrim` has given back to the node's disk, if the disk can spare it.
-  void fill_holes() const;
+  // Reserves all that btrfs has allocated, and at least `least_bytes` of the file, if the node's disk can spare it.
+  // That also undoes `fstrim`. With `offers`, the pool gets half of what the disk can spare in addition, unreserved.
+  void fit(std::uint64_t least_bytes, bool offers) const;
   Result<PoolSpace> space() const;
   // To `bytes`, or to as much as the disk can spare, if that is at least `least_bytes`.
   Result<void> grow(std::uint64_t bytes, std::uint64_t least_bytes) const;
 
  private:
   Result<UniqueFd> open_root() const;
+  Result<void> resize(int root, int file, std::uint64_t bytes) const;
   Result<void> reserve(int file, std::uint64_t bytes, std::uint64_t least_bytes) const;
 
   const std::string folder_, root_, image_, draft_;

@@ -221,6 +221,7 @@ Result<std::string> PoolSet::use(const std::string& id, std::uint64_t epoch) {
   if (!pool) return pool.refusal();
   const std::string folder = pools::data_folder(options_.folder, id, epoch);
   if (!pools::open_folder(folder)) return pools::cannot("open " + folder);
+  (*pool)->keep_space_free();
   watch(*pool);
   return folder;
 }
@@ -240,7 +241,8 @@ void PoolSet::check_space(const PoolPtr& pool, unsigned round) {
   pool->keep_space_free();
   if (round % kSpaceChecksPerUseCheck == 0) {
     pool->is_watched = false;
-    if (!pool->is_written() || pool->is_watched.exchange(true)) return;
+    if (!pool->is_written()) return pool->keep_space_free();  // for a user that has just ended
+    if (pool->is_watched.exchange(true)) return;
   }
   growth_.post_after(kPoolSpacePeriod, [this, pool, round] { check_space(pool, round + 1); });
 }

@@ -99,6 +99,22 @@ Result<void> snapshot_subvolume(const std::string& source, const std::string& pa
   return {};
 }
 
+Result<void> stand_in_as_received(const std::string& source, const std::string& path) {
+  const std::optional<SubvolumeInfo> info = subvolume_info(source);
+  if (!info) return cannot("examine " + source);
+  if (info->is_received) return {};
+  if (Result<void> made = snapshot_subvolume(source, path, false); !made) return made;
+  btrfs_ioctl_received_subvol_args received = {};
+  info->uuid.copy(received.uuid, sizeof received.uuid);
+  received.stransid = info->changed_in;
+  std::uint64_t flags = BTRFS_SUBVOL_RDONLY;
+  const UniqueFd folder = open_folder(path);
+  if (!folder || ::ioctl(folder.get(), BTRFS_IOC_SET_RECEIVED_SUBVOL, &received) != 0 ||
+      ::ioctl(folder.get(), BTRFS_IOC_SUBVOL_SETFLAGS, &flags) != 0)
+    return cannot("prepare " + path);
+  return {};
+}
+
 // Only a stream that another node has made up contains subvolumes in subvolumes. Their folders are searched for them.
 Result<void> delete_tree(const std::string& path) {
   namespace fs = std::filesystem;
@@ -121,6 +137,12 @@ Result<void> delete_tree(const std::string& path) {
 Result<void> flush_file_system(const std::string& folder) {
   const UniqueFd inside = open_folder(folder);
   if (!inside || ::syncfs(inside.get()) != 0) return cannot("flush " + folder);
+  return {};
+}
+
+Result<void> free_deleted_subvolumes(const std::string& folder) {
+  const UniqueFd inside = open_folder(folder);
+  if (!inside || ::ioctl(inside.get(), BTRFS_IOC_SYNC) != 0) return cannot("flush " + folder);
   return {};
 }
 

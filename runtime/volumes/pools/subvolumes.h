@@ -32,9 +32,13 @@ Result<bool> contains_subvolume(const std::string& path);
 Result<void> create_subvolume(const std::string& path);
 // Writes the source's data and commits, so the snapshot and all earlier changes of folders are on the disk.
 Result<void> snapshot_subvolume(const std::string& source, const std::string& path, bool is_read_only);
+// Unless `source` was received: makes `path` a snapshot of it that counts as received from it.
+Result<void> stand_in_as_received(const std::string& source, const std::string& path);
 // Deletes a subvolume with those inside it, or anything else. It is no error if there is nothing.
 Result<void> delete_tree(const std::string& path);
 // Writes all data of the file system, and commits.
 Result<void> flush_file_system(const std::string& folder);
+// The same, and btrfs begins to free the space of deleted subvolumes, which it otherwise does twice a minute.
+Result<void> free_deleted_subvolumes(const std::string& folder);
 
 }  // namespace skein::pools
