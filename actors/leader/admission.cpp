@@ -250,6 +250,7 @@ Result<void> Admission::check_replicas(const std::string& service_id, const Serv
   const ServicePtr before = service(service_id);
   const std::uint64_t now = before ? service::replicas_of(before->spec()) : 0;
   const std::uint64_t wanted = service::replicas_of(spec);
+  if (Result<void> few = wanted < now ? Result<void>{} : check_volume_limit(spec); !few) return few;
   if (wanted <= now || wanted > kReplicasMax) return {};  // what is too many for one service, its decider refuses
   const std::uint64_t total = replicas_ - now + wanted;
   if (total <= kSwarmReplicasMax) return {};

@@ -83,6 +83,7 @@ class Admission {
   bool can_encrypt() const { return node_count_ == 0 || without_esp_.size() < node_count_; }
 
  private:
+  Result<void> check_volume_limit(const ServiceSpec& spec) const;
   template <class Ptr>
   using ById = IdMap<Ptr>;
 

@@ -72,6 +72,9 @@ class VolumeGate {
         own_.push_back(volume);
       } else if (each.mount->type() == Mount::CLUSTER) {
         wait(fmt::format("there is no volume {0}; to create it: docker volume create --driver skein {0}", each.name));
+      } else if (volume::names_driver(*each.mount) && facts_.volumes.size() >= volume::kVolumesMax) {
+        wait(fmt::format("volume {} cannot be created: a cluster has at most {} volumes of the driver skein", each.name,
+                         volume::kVolumesMax));
       } else if (volume::names_driver(*each.mount)) {
         demand(each.name);
         const std::string& failure = facts_.remembered(each.name).failure;
