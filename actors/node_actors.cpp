@@ -5,6 +5,7 @@
 #include <future>
 
 #include "actors/agent/mesh_actor.h"
+#include "actors/agent/volumes_actor.h"
 #include "actors/engine/container_actor.h"
 #include "actors/engine/engine_actor.h"
 #include "actors/node_actors_shared.h"
@@ -112,5 +113,19 @@ void NodeActors::leave_networks(const TaskId& container) {
 
 bool NodeActors::is_in_swarm() const { return shared_->swarm() != nullptr; }
 std::shared_ptr<const SwarmNetworks> NodeActors::swarm_networks() const { return shared_->networks(); }
+
+void NodeActors::send_last_changes(const std::string& node_id, VolumeStore& store, const Clock& clock,
+                                   const std::function<bool()>& goes_on) {
+  const auto sent = std::make_shared<std::promise<void>>();
+  const std::future<void> end = sent->get_future();
+  const auto world = std::make_shared<const World>(World{&clock, {}, {}});
+  VolumeOrderTaker volumes;
+  on_own_thread([&] {
+    volumes = spawn_volumes(shared_->system, {node_id, &store, world, [sent] { sent->set_value(); }});
+  });
+  while (end.wait_for(std::chrono::seconds{1}) != std::future_status::ready && goes_on()) {
+  }
+  end_and_wait(volumes);
+}
 
 }  // namespace skein

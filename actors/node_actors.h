@@ -13,6 +13,9 @@
 
 namespace skein {
 
+class Clock;
+class VolumeStore;
+
 class NodeActors {
  public:
   struct MeshParts {
@@ -52,6 +55,11 @@ class NodeActors {
   bool is_in_swarm() const;
   // The swarm's networks that this node takes part in, as the leader last sent them. Null: none yet.
   std::shared_ptr<const SwarmNetworks> swarm_networks() const;
+
+  // For a node that shuts down, has no NodeSystem and has stopped its containers: sends the last changes of its volumes
+  // to their copies. Blocks until they have them, or cannot get them, or `goes_on`, called each second, returns false.
+  void send_last_changes(const std::string& node_id, VolumeStore& store, const Clock& clock,
+                         const std::function<bool()>& goes_on);
 
   class Shared;  // actors/node_actors_shared.h
   const std::shared_ptr<Shared>& shared() const { return shared_; }

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::int64_t kVolumeRequestWaitNs = 15 * kSecondNs;
 constexpr std::int64_t kVolumeReportDelayNs = 2'000'000;
+constexpr std::int64_t kLastChangesLookNs = 20'000'000;
 
 Refusal no_order_for(const std::string& name) {
   return {Errc::not_found, "this node has neither volume " + name + " nor a copy of it"};
@@ -156,6 +157,21 @@ void NodeVolumes::set_orders(const VolumeOrders& orders) {
   }
   set_moves(orders);
   set_backups(orders);
+}
+
+void NodeVolumes::shut_down(std::function<void()> done) {
+  for (auto& [id, kept] : volumes_) {
+    kept.keeper.shut_down();
+    step(kept);
+  }
+  await_last_changes(std::move(done));
+}
+
+void NodeVolumes::await_last_changes(std::function<void()> done) {
+  plan::KeeperTime now = time();
+  if (std::ranges::all_of(volumes_, [&](const auto& kept) { return kept.second.keeper.has_sent_last_changes(now); }))
+    return done();
+  thread_.after(kLastChangesLookNs, [this, done = std::move(done)] { await_last_changes(done); });
 }
 
 // A callback for any thread, which passes its values to `input` and then takes a step.
@@ -390,7 +406,9 @@ void NodeVolumes::report(bool is_complete) {
   }
   if (!to_leader_ || (!is_complete && !rest_differs && reports.volumes().empty())) return;
   reports.set_complete(is_complete);
-  message->set_wall_ns(clock_.now().ns);
+  reports.set_wall_ns(clock_.now().ns);
+  reports.set_steady_ns(thread_.now_ns());
+  message->set_wall_ns(reports.wall_ns());
   to_leader_->put(std::move(message));
 }
 

@@ -32,6 +32,8 @@ class NodeVolumes {
 
   void set_session(FromAgentSink to_leader);
   void set_orders(const VolumeOrders& orders);
+  // For a node whose containers have stopped. Calls `done` when the copies have the last changes, or cannot get them.
+  void shut_down(std::function<void()> done);
 
  private:
   class Authority;
@@ -65,6 +67,7 @@ class NodeVolumes {
   void step(Kept& kept);
   void run_jobs(const Kept& kept, plan::KeeperStep& step);
   void log_changes(Kept& kept, const VolumeReport& report);
+  void await_last_changes(std::function<void()> done);
   void set_moves(const VolumeOrders& orders);
   void step_move(std::uint64_t index);
   void set_backups(const VolumeOrders& orders);

@@ -35,6 +35,7 @@ VolumesActor::behavior_type keep_volumes(VolumesSelf self, const VolumesArgs& ar
   };
   thread.now_ns = [self] { return std::chrono::nanoseconds{self->clock().now().time_since_epoch()}.count(); };
   self->state.volumes = std::make_unique<NodeVolumes>(args.node_id, *args.store, *args.world->clock, std::move(thread));
+  if (args.on_shut_down) self->state.volumes->shut_down(args.on_shut_down);
   return {
       [self](const VolumeSessionOpened& opened) { self->state.volumes->set_session(opened.to_leader); },
       [self](const VolumeOrdersTold& told) { self->state.volumes->set_orders(*told.orders); },

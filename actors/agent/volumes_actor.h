@@ -10,6 +10,7 @@
 // restarts as  the store's notes and pools
 // invariants   it never blocks; without volumes it has no timer and no open port; a backup job runs once for each key
 #pragma once
+#include <functional>
 #include <string>
 
 #include "actors/base/volume_messages.h"
@@ -27,6 +28,7 @@ struct VolumesArgs {
   std::string node_id;
   VolumeStore* store = nullptr;  // outlives the actor, and is told to serve nothing when that ends
   WorldPtr world;
+  std::function<void()> on_shut_down = {};  // set: the node shuts down, and this is `done` of NodeVolumes::shut_down()
 };
 
 VolumeOrderTaker spawn_volumes(caf::actor_system& system, VolumesArgs args);

@@ -412,7 +412,8 @@ SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs&
       [self](const StateChanged<ClusterVolume>& changed) { on_volume(self, changed); },
       [self](const NodeKeepsVolumes& node) { on_session_begun(self, node); },
       [self](const VolumesReported& said) {
-        tell_director(self, [&](plan::VolumeDirector& it) { it.reported(said.node_id, *said.reports); });
+        const std::int64_t now_ns = self->state.args.world->clock->now().ns;
+        tell_director(self, [&](plan::VolumeDirector& it) { it.reported(said.node_id, *said.reports, now_ns); });
       },
       [self](const Submit& submit) { self->state.copied_volumes->submit(submit); },
       [self](const VolumeStep& step) {

@@ -43,8 +43,10 @@ std::string why_no_failover(const ClusterVolume& state, const VolumeCopy* copy, 
   if (copy == nullptr) return fmt::format("the data of volume {} is only on {}", name, state.owner_hostname());
   const char* why = !has_leader                                  ? "no manager leads"
                     : volume::options_of(state).failover_ns == 0 ? "it has failover=manual"
-                    : copy->standby_index() == 0                 ? "it has no standby"
-                                                                 : nullptr;
+                    : volume::options_of(state).max_loss_ns == 0
+                        ? "that would lose the last writes, and it has no max-loss"
+                    : copy->standby_index() == 0 ? "it has no standby"
+                                                 : nullptr;
   if (why == nullptr) return {};
   return fmt::format("volume {} stays on {} and does not fail over to its copy on {}: {}", name, state.owner_hostname(),
                      copy->hostname(), why);

@@ -20,6 +20,7 @@
 #include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/images/image_store.h"
 #include "runtime/node/daemon_config.h"
+#include "runtime/node/last_changes.h"
 
 namespace skein {
 namespace {
@@ -111,7 +112,9 @@ Result<void> shut_down_containers(const DaemonConfig& config, ContainerShutdown 
   Result<std::unique_ptr<CrunExecutor>> executor = CrunExecutor::open(std::move(options));
   if (!executor) return executor.refusal();
   if (const Result<std::vector<FoundContainer>> found = (*executor)->recover(); !found) return found.refusal();
-  return stop_all(**executor, plugin_folders(config.plugin_dir).sockets, how);
+  const Result<void> stopped = stop_all(**executor, plugin_folders(config.plugin_dir).sockets, how);
+  const Result<void> sent = send_last_changes({config.data_root, how.identity, **executor, actors, how.each_second});
+  return stopped ? sent : stopped;
 }
 
 }  // namespace skein

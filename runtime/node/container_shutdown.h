@@ -6,6 +6,7 @@
 #pragma once
 #include <cstdint>
 #include <functional>
+#include <string>
 
 #include "events/base/result.h"
 #include "runtime/containers/container_defaults.h"
@@ -18,6 +19,7 @@ struct ContainerShutdown {
   std::int64_t grace_max_ns = 0;
   ContainerDefaults defaults = {};         // without a budget for the output of removed containers, that is deleted
   std::function<void()> each_second = {};  // called while containers are stopping
+  std::string identity = {};               // with it, copies get the last changes of volumes (last_changes.h)
 };
 
 // Refused: the containers cannot be read, or some have not ended even after SIGKILL.

@@ -44,6 +44,7 @@
 #include "runtime/node/daemon_signals.h"
 #include "runtime/node/figures/usage_sampler.h"
 #include "runtime/node/host_facts.h"
+#include "runtime/node/last_changes.h"
 #include "runtime/node/manager_calls.h"
 #include "runtime/node/metrics.h"
 #include "runtime/node/node_catalog.h"
@@ -71,7 +72,7 @@ class Daemon {
   Result<void> start();
   void reload(const ReadConfig& read);
   void follow_host();
-  void announce_shutdown();
+  std::string announce_shutdown();
   void stop();
 
  private:
@@ -441,9 +442,10 @@ void Daemon::follow_host() {
   if (plane_->is_sweep_due()) actors_->apply_networks_soon();
 }
 
-void Daemon::announce_shutdown() {
+std::string Daemon::announce_shutdown() {
   spdlog::info("daemon: shutting down, containers will be stopped");
-  node_->announce_shutdown();
+  const std::shared_ptr<const Credentials> own = node_->announce_shutdown();
+  return own ? packed_identity(*own) : "";
 }
 
 void Daemon::stop() {
@@ -470,7 +472,7 @@ void Daemon::stop() {
 }  // namespace
 
 Result<int> run_daemon(const DaemonConfig& config, const ReadConfig& read, const ServiceManager& manager,
-                       const std::function<void()>& on_shutdown) {
+                       const std::function<void(std::string identity)>& on_shutdown) {
   Daemon daemon{config, manager};
   if (Result<void> started = daemon.start(); !started) {
     daemon.stop();
@@ -479,8 +481,7 @@ Result<int> run_daemon(const DaemonConfig& config, const ReadConfig& read, const
   int signal = 0;
   while ((signal = next_signal([&daemon] { daemon.follow_host(); })) == SIGHUP) daemon.reload(read);
   if (signal == kShutdownSignal) {
-    daemon.announce_shutdown();
-    on_shutdown();
+    on_shutdown(daemon.announce_shutdown());
   } else {
     spdlog::info("daemon: stopping, containers keep running signal={}", signal);
   }

@@ -15,8 +15,9 @@ class ServiceManager;
 
 using ReadConfig = std::function<Result<DaemonConfig>()>;
 // Returns the signal that has ended it. After kShutdownSignal, it calls `on_shutdown` when the swarm has been told,
-// before it stops. REQUIRES block_signals(), the locks of both roots, and no other threads yet.
+// before it stops (`identity`: last_changes.h).
+// REQUIRES block_signals(), the locks of both roots, and no other threads yet.
 Result<int> run_daemon(const DaemonConfig& config, const ReadConfig& read, const ServiceManager& manager,
-                       const std::function<void()>& on_shutdown);
+                       const std::function<void(std::string identity)>& on_shutdown);
 
 }  // namespace skein

@@ -32,15 +32,17 @@ Result<void> run_daemon_process(const DaemonConfig& config, const ReadConfig& re
   if (!data) return data.refusal();
   const Result<RootLock> exec = RootLock::take(config.exec_root);
   if (!exec) return exec.refusal();
+  std::string identity;
   std::optional<WorkPool> deadline;
-  const Result<int> signal = run_daemon(config, read, manager, [&] {
+  const Result<int> signal = run_daemon(config, read, manager, [&](std::string own) {
+    identity = std::move(own);
     deadline.emplace(1).post_after(std::chrono::nanoseconds{node::kDaemonStopMax_ns}, [&] {
       spdlog::warn("daemon: work in progress does not end, abandoning it");
-      spdlog::error("daemon: {}", become_shutdown_program(config, manager).text);
+      spdlog::error("daemon: {}", become_shutdown_program(config, manager, identity).text);
     });
   });
   if (!signal) return signal.refusal();
-  return *signal == kShutdownSignal ? become_shutdown_program(config, manager) : Result<void>{};
+  return *signal == kShutdownSignal ? become_shutdown_program(config, manager, identity) : Result<void>{};
 }
 
 }  // namespace skein

@@ -16,7 +16,8 @@ class ServiceManager;
 inline constexpr const char* kShutdownProgramWord = "stop-containers";
 
 // Returns only if the exec has failed. Any thread. The signals of the daemon stay blocked.
-Refusal become_shutdown_program(const DaemonConfig& config, const ServiceManager& manager);
+// `identity`: see last_changes.h.
+Refusal become_shutdown_program(const DaemonConfig& config, const ServiceManager& manager, const std::string& identity);
 // `arguments`: those after kShutdownProgramWord.
 Result<void> run_shutdown_program(const std::vector<std::string>& arguments);
 

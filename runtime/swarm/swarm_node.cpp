@@ -77,12 +77,13 @@ SwarmNode::~SwarmNode() {
 }
 
 // The wait has a fixed length, because the leader may be lost, or shut down at the same time.
-void SwarmNode::announce_shutdown() {
+std::shared_ptr<const Credentials> SwarmNode::announce_shutdown() {
   const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
-  if (!agent) return;
+  if (!agent) return nullptr;
   agent->announce_shutdown();
   role_.status().wait_until([](const plan::RoleStatus& now) { return !now.member || now.member->removed; },
                             std::chrono::steady_clock::now() + std::chrono::nanoseconds{node::kShutdownNotice_ns});
+  return agent->credentials();
 }
 
 void SwarmNode::stop() {

@@ -18,6 +18,7 @@
 
 namespace skein {
 
+struct Credentials;
 class EffectRunner;
 
 class SwarmNode final : public NodeControl {
@@ -31,7 +32,8 @@ class SwarmNode final : public NodeControl {
   std::shared_ptr<Gateway> gateway() const;  // nullptr while not a manager
   std::shared_ptr<LogAudit> audit() const;   // likewise
   // Tells the leader that the containers are about to be stopped, and blocks while other nodes learn of that.
-  void announce_shutdown();
+  // Returns the credentials of this node; null outside a swarm, or while it is locked.
+  std::shared_ptr<const Credentials> announce_shutdown();
   // Interrupts requests that wait for other nodes, and ends the swarm's actors. Containers keep running.
   void stop();
 

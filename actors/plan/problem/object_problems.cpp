@@ -68,8 +68,11 @@ void add_volume_problems(const View& view, const VolumeStatusList& statuses, Wal
   const Cluster& cluster = *view.cluster();
   for (const VolumeStatus& status : statuses.volumes())
     if (!status.problem().empty() && !status.volume_id().empty())
-      found.push_back(new_problem("volume-problem", {"volume", status.volume_id(), status.name()},
-                                  "it cannot be used, or lacks copies", status.problem()));
+      found.push_back(as_critical(new_problem("volume-problem", {"volume", status.volume_id(), status.name()},
+                                              status.needs_failover() ? "its node is down, and no copy has taken over"
+                                                                      : "it cannot be used, or lacks copies",
+                                              status.problem()),
+                                  status.needs_failover()));
   std::string of_cluster;
   for (const std::string& text : backup::problems(cluster, now)) of_cluster += (of_cluster.empty() ? "" : "; ") + text;
   if (!of_cluster.empty())

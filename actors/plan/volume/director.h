@@ -55,7 +55,7 @@ class VolumeDirector {
   void task_of_earlier_term_is(const TaskPtr& task, const SpecPtr& spec);  // after all volumes and services
   void node_is(const std::string& id);
   void node_keeps(const std::string& id, bool keeps);  // its agent has said hello
-  void reported(const std::string& id, const VolumeReports& reports);
+  void reported(const std::string& id, const VolumeReports& reports, std::int64_t now_ns);
   void stack_is(const std::string& volume, std::vector<WaitingTask> tasks, std::uint64_t index);
   void secret_is(Result<Payload> secret);  // that the setting backup.secret names
   // The outcome of a proposal or a creation. `failure`: why it was refused; empty: it was not.

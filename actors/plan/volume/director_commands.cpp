@@ -106,7 +106,7 @@ VolumeEvents decide_failover(const VolumeFacts& facts, const ClusterVolume& volu
   if (!best)
     return not_now(fmt::format("{} reported a copy of volume {}; see skein volume restore --from-backup",
                                command.node_id().empty() ? "no node that is ready has" : "that node has not", name));
-  return failover_to(facts, volume, std::get<3>(*best), owner_down_since(facts, volume, now_ns));
+  return failover_to(facts, volume, std::get<3>(*best), now_ns);
 }
 
 VolumeEvents decide_snapshot(const VolumeFacts& facts, const ClusterVolume& volume) {

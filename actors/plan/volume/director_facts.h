@@ -29,6 +29,7 @@ struct VolumeNodeFacts {
   std::map<std::string, VolumeReport> volumes;  // by id
   std::vector<MoveReport> local_moves;
   std::vector<BackupReport> backups;
+  std::int64_t wall_offset_ns = 0, steady_offset_ns = 0;  // added to its clocks, they give the cluster's time
 };
 
 // What the director remembers of a name within a term. Without it, a new leader only tries again sooner.
@@ -37,9 +38,9 @@ struct VolumeMemory {
   std::uint64_t failed_index = 0;    // of the record that ended it
   std::int64_t retry_at_ns = 0;
   int failures = 0;
-  std::string heading_for;       // the node of a decision that is not in the log yet
-  std::int64_t freed_at_ns = 0;  // when a snapshot was last dropped for space
-  std::int64_t periodic_asked_ns = 0;
+  std::string heading_for;                                   // the node of a decision that is not in the log yet
+  std::int64_t freed_at_ns = 0;                              // when a snapshot was last dropped for space
+  std::int64_t periodic_asked_ns = 0, periodic_turn_ns = 0;  // the latter: 0 unless it waits for its turn
   std::uint64_t opened_index = 0;  // of the record with which it became usable on another node, or with other data
   // The newest spec of which a task has started without waiting for a snapshot, or in an earlier term.
   std::uint64_t passed_version = 0;
@@ -101,6 +102,7 @@ struct VolumeFacts {
   std::set<std::string> opening_from_snapshot;                     // names
   std::string repository_problem;                                  // BackupPlan.repository_problem
   std::int64_t began_ns = 0;                                       // when this term was first told of a volume
+  std::int64_t last_periodic_turn_ns = 0;                          // of any volume
   ClockJump clock_jump;                                            // the last one before this term
 
   // These keep `reporters` in step with VolumeNodeFacts::volumes. REQUIRES that the node is in `nodes`.

@@ -1,7 +1,9 @@
 // VolumeDirector: what it is told, and which volumes that concerns.
 #include <algorithm>
+#include <cstdlib>
 #include <utility>
 
+#include "actors/plan/node/cluster_time.h"
 #include "actors/plan/service/slots.h"
 #include "actors/plan/volume/director.h"
 #include "events/base/text_encoding.h"
@@ -18,6 +20,12 @@ constexpr std::size_t kReportedTextBytesMax = 1024, kReportBytesMax = 64 * 1024;
 constexpr int kMoveRetryDoublingsMax = 7;
 constexpr std::int64_t kPauseAfterRefusal_ns = 2 * kSecondNs;
 
+// Sums and differences of these do not overflow.
+std::int64_t plausible_time(std::int64_t ns) {
+  constexpr std::int64_t kYear_ns = 366 * 24 * volume::kHourNs;
+  return std::clamp(ns, -10 * kYear_ns, 100 * kYear_ns);
+}
+
 bool is_on_draining_node(const VolumeFacts& facts, const std::string& name) {
   if (facts.draining.empty()) return false;
   const auto is_draining = [&](const VolumeHome* home) { return facts.draining.contains(home->node_id()); };
@@ -30,6 +38,16 @@ bool is_on_draining_node(const VolumeFacts& facts, const std::string& name) {
     });
   return std::ranges::any_of(users->second,
                              [&](const auto& user) { return facts.draining.contains(user.second.task->node_id()); });
+}
+
+// A report that was delayed makes the node's clock seem behind, so the smallest offset counts until the clock steps.
+void follow_clocks(const VolumeReports& reports, std::int64_t now_ns, VolumeNodeFacts& node) {
+  const std::int64_t wall_offset_ns = now_ns - plausible_time(reports.wall_ns());
+  const bool is_wrong = reports.wall_ns() != 0 && std::abs(wall_offset_ns) > kClockTolerance_ns;
+  node.wall_offset_ns = is_wrong ? wall_offset_ns : 0;
+  const std::int64_t offset_ns = now_ns - plausible_time(reports.steady_ns());
+  if (reports.complete() || offset_ns < node.steady_offset_ns || offset_ns - kClockTolerance_ns > node.steady_offset_ns)
+    node.steady_offset_ns = offset_ns;
 }
 
 // Workers are not trusted, and their texts reach the log.
@@ -45,7 +63,14 @@ VolumeReports bounded_reports(VolumeReports reports) {
     for (std::string* text : {report.mutable_error(), report.mutable_move()->mutable_error(),
                               report.mutable_move()->mutable_snapshot(), report.mutable_opened_from()->mutable_name()})
       cut(text);
-    for (VolumeCopyStatus& copy : *report.mutable_copies()) cut(copy.mutable_error());
+    for (VolumeCopyStatus& copy : *report.mutable_copies()) {
+      cut(copy.mutable_error());
+      copy.set_data_at_ns(plausible_time(copy.data_at_ns()));
+    }
+    report.set_data_at_ns(plausible_time(report.data_at_ns()));
+    if (!report.has_gap()) continue;
+    report.mutable_gap()->set_from_ns(plausible_time(report.gap().from_ns()));
+    report.mutable_gap()->set_until_ns(plausible_time(report.gap().until_ns()));
   }
   for (MoveReport& report : *reports.mutable_local_moves()) cut(report.mutable_error());
   for (BackupReport& report : *reports.mutable_backups()) cut(report.mutable_error());
@@ -208,7 +233,7 @@ void VolumeDirector::node_keeps(const std::string& id, bool keeps) {
   if (std::exchange(node->second.keeps, keeps) != keeps || is_new) node_is(id);
 }
 
-void VolumeDirector::reported(const std::string& id, const VolumeReports& said) {
+void VolumeDirector::reported(const std::string& id, const VolumeReports& said, std::int64_t now_ns) {
   const VolumeReports reports = bounded_reports(said);
   const auto found = facts_.nodes.find(id);
   if (found == facts_.nodes.end()) return;
@@ -216,6 +241,7 @@ void VolumeDirector::reported(const std::string& id, const VolumeReports& said) 
   const auto touch_id = [this](const std::string& volume_id) {
     if (const auto name = names_.find(volume_id); name != names_.end()) touch(name->second);
   };
+  follow_clocks(reports, now_ns, node);
   if (reports.complete()) {
     for (const std::string& volume_id : facts_.drop_reports(id)) touch_id(volume_id);
     node.reported = true;

@@ -59,9 +59,13 @@ VolumeStatus status_of(const VolumeFacts& facts, const ClusterVolume& volume, st
   for (const VolumeCopy& copy : volume.copies()) {
     VolumeCopyStatus& shown = *status.add_copies();
     if (const VolumeCopyStatus* seen = status_of_copy(report, copy.node_id())) shown = *seen;
+    if (shown.data_at_ns() != 0)
+      shown.set_data_at_ns(shown.data_at_ns() + facts.nodes.at(volume.owner()).wall_offset_ns);
     if (!facts.is_ready(volume.owner()) || has_lost_data(volume, report)) {
       const VolumeReport* own = facts.report(copy.node_id(), volume);
       if (own != nullptr && own->data_at_ns() != 0) shown.set_data_at_ns(own->data_at_ns());
+      if (const auto missing = missing_writes(facts, volume, copy.node_id(), now_ns))
+        shown.set_data_at_ns(missing->from_ns);
       shown.set_current(false);
       shown.set_reachable(facts.is_ready(copy.node_id()));
     }
@@ -73,10 +77,13 @@ VolumeStatus status_of(const VolumeFacts& facts, const ClusterVolume& volume, st
       if (std::ranges::count(report->snapshots(), volume::snapshot_name(snapshot), &HeldSnapshot::name) > 0)
         status.add_owner_snapshots(snapshot.number());
     status.set_used_bytes(report->used_bytes());
+    status.set_data_bytes(report->data_bytes());
     status.set_pool_bytes(report->pool_bytes());
     status.set_changed_at_ns(report->changed_at_ns());
     if (volume.has_move()) *status.mutable_progress() = report->move().progress();
   }
+  status.set_needs_failover(!volume.owner().empty() && !volume.removing() && facts.is_lost(volume.owner()) &&
+                            !successor_of(facts, volume, now_ns));
   status.set_problem(problem_of(facts, volume, status, now_ns));
   return status;
 }
@@ -112,6 +119,7 @@ std::map<std::string, VolumeOrder> orders_for(const VolumeFacts& facts, const Cl
   order.set_former_stopped(stopped != nullptr && stopped->known() && stopped->epoch() >= volume.epoch() &&
                            stopped->live_epoch() == 0);
   order.set_discard(volume.removing());
+  order.set_owner_down(!volume.owner().empty() && facts.is_lost(volume.owner()));
   if (volume.has_opening())
     order.set_home_index(volume_homes::index_on_node(*facts.cluster, volume.spec().name(), volume.owner()));
   std::map<std::string, VolumeOrder> orders;

@@ -12,11 +12,6 @@
 namespace skein::plan {
 namespace {
 
-// At the latest. Its containers may have run on without its daemon, until a standby has found its machine silent.
-std::int64_t owner_wrote_until(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
-  return std::max(owner_down_since(facts, volume, now_ns), now_ns - volume::options_of(volume).failover_ns);
-}
-
 Event copies_changed(const ClusterVolume& volume, const std::vector<VolumeCopy>& copies) {
   Event event = event_for(volume.id());
   event.mutable_volume_copies_changed()->mutable_copies()->Assign(copies.begin(), copies.end());
@@ -105,7 +100,7 @@ class VolumeSteps {
       const Result<std::string> successor = successor_of(facts_, volume_, now_ns_);
       if (!successor) return;
       out_.grounds = about_node(Cause::NODE_DOWN, volume_.owner());
-      out_.events = failover_to(facts_, volume_, *successor, owner_wrote_until(facts_, volume_, now_ns_));
+      out_.events = failover_to(facts_, volume_, *successor, now_ns_);
     }
   }
 
@@ -120,8 +115,7 @@ class VolumeSteps {
     opened.set_snapshot(opening.source().snapshot().empty() ? report_->opened_from().name()
                                                             : opening.source().snapshot());
     opened.set_data_at_ns(report_->opened_from().at_ns());
-    if (opening.reason() == VolumeOpening::FAILED_OVER && opened.data_at_ns() != 0)
-      opened.set_lost_ns(std::max<std::int64_t>(0, opening.silent_since_ns() - opened.data_at_ns()));
+    if (opening.reason() == VolumeOpening::FAILED_OVER) state_loss(facts_, volume_, opened);
     out_.cause =
         facts_.remembered(name_).opened_index != 0 ? facts_.remembered(name_).opened_index : volume_.revision();
   }
@@ -281,27 +275,6 @@ std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& v
   return events;
 }
 
-std::int64_t owner_down_since(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
-  const Node* node = facts.placer.node(volume.owner());
-  return node != nullptr && node->down_since_ns() != 0 ? node->down_since_ns() : now_ns;
-}
-
-std::vector<Event> failover_to(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
-                               std::int64_t silent_since_ns) {
-  VolumeOpening opening;
-  opening.set_reason(VolumeOpening::FAILED_OVER);
-  opening.set_from(volume.has_opening() ? volume.opening().from() : volume.owner());
-  opening.set_from_hostname(volume.has_opening() ? volume.opening().from_hostname() : volume.owner_hostname());
-  const std::int64_t earlier_ns = volume.opening().silent_since_ns();
-  opening.set_silent_since_ns(earlier_ns != 0 ? earlier_ns : silent_since_ns);
-  std::vector<Event> events;
-  if (volume.opening().reason() == VolumeOpening::RESTORED)
-    events = move_given_up(volume, "a failover has ended the restore");
-  for (Event& event : owner_change(facts, volume, to, opening, VolumeSnapshot::LEFT_BEHIND))
-    events.push_back(std::move(event));
-  return events;
-}
-
 std::vector<Event> move_begun(const ClusterVolume& volume, const VolumeMove& move) {
   std::vector<Event> events{event_for(volume.id())};
   *events.front().mutable_volume_move_begun()->mutable_move() = move;
@@ -328,45 +301,6 @@ std::vector<Event> move_given_up(const ClusterVolume& volume, const std::string&
   return {move_failed(volume, fmt::format("{}; {} (to resume: docker volume update --availability active {})", failure,
                                           kPausedByFailure, volume.spec().name())),
           paused};
-}
-
-Result<std::string> successor_of(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
-  const volume::Options options = volume::options_of(volume);
-  const std::string by_hand = "; to go on with the newest copy: skein volume failover " + volume.spec().name();
-  std::string why = volume.copies().empty()    ? "it has no copy"
-                    : options.failover_ns == 0 ? "its failover is manual" + by_hand
-                                               : "no copy is a standby" + by_hand;
-  const std::set<std::string> others = facts.companions(volume.spec().name());
-  std::optional<std::tuple<bool, bool, std::int64_t, std::string>> best;
-  for (const VolumeCopy& copy : volume.copies()) {
-    const VolumeReport* report = facts.report(copy.node_id(), volume);
-    if (copy.standby_index() == 0 || !facts.is_ready(copy.node_id())) continue;
-    // Whoever has removed the owner has given it up, even if its machine still answers.
-    const bool is_removed = facts.placer.node(volume.owner()) == nullptr;
-    if (report == nullptr || report->epoch() != volume.epoch() || !(report->owner_silent() || is_removed)) {
-      why = "a copy takes over when that machine has been silent for " + go_duration(options.failover_ns) + by_hand;
-      continue;
-    }
-    if (report->standby_index() != copy.standby_index() || report->data_at_ns() == 0) continue;
-    if (owner_wrote_until(facts, volume, now_ns) - report->data_at_ns() > options.max_loss_ns) {
-      why = fmt::format("the copy on {} is older than max-loss allows{}", copy.hostname(), by_hand);
-      continue;
-    }
-    const auto is_there = [&](const std::string& other) {
-      return facts.volume(other) != nullptr && facts.volume(other)->owner() == copy.node_id();
-    };
-    const std::tuple rank{std::ranges::any_of(others, is_there),
-                          obstacle_for_volume(facts, volume.spec().name(), false, copy.node_id()).empty(),
-                          report->data_at_ns(), copy.node_id()};
-    if (!best || rank > *best) best = rank;
-  }
-  if (!best) return Refusal{Errc::unavailable, why};
-  // A failover would lose the last writes, and the task could not start.
-  if (const std::string plain = plain_companion_on_owner(facts, volume); !plain.empty())
-    return Refusal{Errc::unavailable, fmt::format("no copy takes over, because the plain volume {0} is there, too; to "
-                                                  "start without that data: skein volume release {0}",
-                                                  plain)};
-  return std::get<3>(*best);
 }
 
 bool is_unused(const VolumeFacts& facts, const ClusterVolume& volume) {

@@ -69,17 +69,26 @@ std::string problem_of_options(const VolumeFacts& facts, const ClusterVolume& vo
 // `keeps_former`: the present owner's data is kept in a snapshot of this kind.
 std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
                                 const VolumeOpening& opening, std::optional<VolumeSnapshot::Kind> keeps_former);
-std::int64_t owner_down_since(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
-std::vector<Event> failover_to(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
-                               std::int64_t silent_since_ns);
 std::vector<Event> move_begun(const ClusterVolume& volume, const VolumeMove& move);
 Event move_failed(const ClusterVolume& volume, const std::string& failure);
 // Also pauses the volume if a revert has left old specs with it.
 std::vector<Event> move_given_up(const ClusterVolume& volume, const std::string& failure);
-// The standby that takes over from a lost owner. Refused, with the reason for people: none does, or none yet.
-Result<std::string> successor_of(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
 bool is_unused(const VolumeFacts& facts, const ClusterVolume& volume);  // so that its move or restore may end
 VolumeDecision decide_volume(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
+
+// ---- director_failover.cpp ----
+// The writes that a node's copy may lack, in the cluster's time.
+struct MissingWrites {
+  std::int64_t from_ns = 0, until_ns = 0;
+};
+std::optional<MissingWrites> missing_writes(const VolumeFacts& facts, const ClusterVolume& volume,
+                                            const std::string& node_id, std::int64_t now_ns);  // nullopt: not known
+// The standby that takes over from a lost owner. Refused, with the reason for people: none does, or none yet.
+Result<std::string> successor_of(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
+std::vector<Event> failover_to(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
+                               std::int64_t now_ns);
+// Of a failover that the new owner has carried out. REQUIRES its report.
+void state_loss(const VolumeFacts& facts, const ClusterVolume& volume, VolumeOpened& opened);
 
 // ---- director_restored.cpp ----
 std::uint64_t epoch_after(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeOpening& opening,

@@ -10,9 +10,13 @@ namespace {
 
 constexpr std::int64_t kSnapshotDay_ns = 24 * volume::kHourNs;
 constexpr std::int64_t kUpdateSnapshotWait_ns = 600 * kSecondNs;
-constexpr std::int64_t kPauseAfterRequest_ns = 900 * kSecondNs;
+constexpr std::int64_t kSnapshotMinute_ns = 60 * kSecondNs;
+constexpr std::int64_t kMinutelyKept_ns = 30 * kSnapshotMinute_ns, kTenMinutelyKept_ns = 3 * volume::kHourNs;
+constexpr std::int64_t kBetweenPeriodic_ns = kSnapshotMinute_ns / 100;  // of all volumes; each is two records
+constexpr int kRecentKeptAtLeast = 10, kAutomaticKeptAtLeast = 2;       // if snapshots take too much space
+constexpr std::uint64_t kSnapshotBytesAllowedMin = std::uint64_t{2} << 30;
 constexpr std::int64_t kBeforeRestoreKeptAtLeast_ns = 7 * kSnapshotDay_ns;
-constexpr std::int64_t kPauseAfterFreeing_ns = 60 * kSecondNs;  // btrfs frees the space of a snapshot in the background
+constexpr std::int64_t kPauseAfterFreeing_ns = 20 * kSecondNs;  // btrfs frees the space of a snapshot in the background
 constexpr int kSnapshotsReserved = 20;                          // below the limit, for those that users ask for
 
 bool is_automatic(const VolumeSnapshot& snapshot) {
@@ -77,13 +81,20 @@ void settle_requests(const VolumeFacts& facts, const ClusterVolume& volume, std:
   }
 }
 
+// A periodic snapshot has the data of all moments until `next_ns`. It stays longer if a unit begins among them.
+bool spans(const VolumeSnapshot& snapshot, std::int64_t next_ns, std::int64_t unit_ns) {
+  return snapshot.kind() != VolumeSnapshot::PERIODIC || snapshot.asked_at_ns() / unit_ns != next_ns / unit_ns;
+}
+
 // 0: it stays until a user removes it.
-std::int64_t lifetime_of(const VolumeSnapshot& snapshot, const volume::Options& options, bool is_first_of_day) {
+std::int64_t lifetime_of(const VolumeSnapshot& snapshot, const volume::Options& options, std::int64_t next_ns) {
   const std::int64_t longest = std::max({options.keep_hourly_ns, options.keep_daily_ns, std::int64_t{1}});
   if (snapshot.kind() == VolumeSnapshot::BEFORE_RESTORE) return std::max(longest, kBeforeRestoreKeptAtLeast_ns);
   if (!is_automatic(snapshot)) return 0;
-  const bool is_hourly = snapshot.kind() == VolumeSnapshot::PERIODIC && !is_first_of_day;
-  return is_hourly ? std::max<std::int64_t>(options.keep_hourly_ns, 1) : longest;
+  if (spans(snapshot, next_ns, kSnapshotDay_ns)) return longest;
+  const std::int64_t hourly = std::max<std::int64_t>(options.keep_hourly_ns, 1);
+  if (spans(snapshot, next_ns, volume::kHourNs)) return hourly;
+  return std::min(hourly, spans(snapshot, next_ns, 10 * kSnapshotMinute_ns) ? kTenMinutelyKept_ns : kMinutelyKept_ns);
 }
 
 bool is_in_history(const VolumeSnapshot& snapshot) {
@@ -117,35 +128,63 @@ std::optional<std::int64_t> outdated_at(const ClusterVolume& volume, const volum
   return next_ns;
 }
 
-void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
-  const volume::Options options = volume::options_of(volume);
-  const VolumeSnapshot* oldest = nullptr;
-  std::int64_t day = -1;
-  for (const VolumeSnapshot& each : volume.snapshots()) {
-    const bool is_first_of_day =
-        each.kind() == VolumeSnapshot::PERIODIC &&
-        std::exchange(day, each.asked_at_ns() / kSnapshotDay_ns) != each.asked_at_ns() / kSnapshotDay_ns;
-    if (each.at_ns() == 0 || is_snapshot_needed(facts, volume, each)) continue;
-    if (each.kind() == VolumeSnapshot::LEFT_BEHIND && facts.placer.node(each.node_id()) == nullptr)
-      return add_dropped(volume, each.number(), "its node was removed", out);
-    const std::int64_t lifetime = lifetime_of(each, options, is_first_of_day);
-    const std::optional<std::int64_t> since_ns =
-        lifetime == 0 ? std::nullopt : outdated_at(volume, options, each, now_ns);
-    if (!since_ns) continue;
-    const std::int64_t end_ns = facts.clock_jump.expiry_ns(*since_ns, lifetime);
-    if (now_ns >= end_ns) return add_dropped(volume, each.number(), {}, out);
-    out.look_again(end_ns);
-    if (oldest == nullptr && is_automatic(each) && !is_before_last_update(volume, each)) oldest = &each;
-  }
-  if (oldest == nullptr) return;
+// Snapshots may hold twice the volume's size or data.
+bool hold_too_much(const volume::Options& options, const VolumeReport& report) {
+  const std::uint64_t allowed = options.size_bytes != 0 ? 2 * static_cast<std::uint64_t>(options.size_bytes)
+                                                        : std::max(2 * report.data_bytes(), kSnapshotBytesAllowedMin);
+  return report.data_bytes() != 0 && report.used_bytes() > report.data_bytes() + allowed;
+}
+
+// Those that could go before their time, oldest first.
+struct SpareSnapshots {
+  std::vector<const VolumeSnapshot*> automatic, recent;  // the latter: kept for less than hourly ones
+};
+
+void drop_for_space(VolumeFacts& facts, const ClusterVolume& volume, const SpareSnapshots& spare, std::int64_t now_ns,
+                    VolumeDecision& out) {
+  if (spare.automatic.empty()) return;
   if (volume.snapshots_size() > volume::kSnapshotsMax - kSnapshotsReserved)
-    return add_dropped(volume, oldest->number(), "the volume has too many snapshots", out);
+    return add_dropped(volume, spare.automatic.front()->number(), "the volume has too many snapshots", out);
   const VolumeReport* report = facts.owner_report(volume);
-  if (report == nullptr || !report->short_of_space()) return;
+  if (report == nullptr) return;
+  const volume::Options options = volume::options_of(volume);
+  const bool is_large = hold_too_much(options, *report);
+  const bool thins = (is_large || report->short_of_space()) && std::ssize(spare.recent) >= kRecentKeptAtLeast;
+  const bool exceeds_size = is_large && options.size_bytes != 0 && std::ssize(spare.automatic) >= kAutomaticKeptAtLeast;
+  if (!thins && !exceeds_size && !report->short_of_space()) return;
   std::int64_t& freed_at_ns = facts.memory[volume.spec().name()].freed_at_ns;
   if (now_ns < freed_at_ns + kPauseAfterFreeing_ns) return out.look_again(freed_at_ns + kPauseAfterFreeing_ns);
   freed_at_ns = now_ns;
-  add_dropped(volume, oldest->number(), "the pool is nearly full", out);
+  add_dropped(volume, (thins ? spare.recent : spare.automatic).front()->number(),
+              report->short_of_space() ? "the pool is nearly full" : "the snapshots take too much space", out);
+}
+
+// A recent snapshot waits a little for the request of the next one, so that both need one record.
+void drop_expired(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
+  const volume::Options options = volume::options_of(volume);
+  SpareSnapshots spare;
+  for (const VolumeSnapshot& each : volume.snapshots()) {
+    if (each.at_ns() == 0 || is_snapshot_needed(facts, volume, each)) continue;
+    if (each.kind() == VolumeSnapshot::LEFT_BEHIND && facts.placer.node(each.node_id()) == nullptr)
+      return add_dropped(volume, each.number(), "its node was removed", out);
+    const std::optional<std::int64_t> since_ns = outdated_at(volume, options, each, now_ns);
+    const std::int64_t lifetime = since_ns ? lifetime_of(each, options, *since_ns) : 0;
+    if (!since_ns || lifetime == 0) continue;
+    const bool is_recent = lifetime < options.keep_hourly_ns;
+    const std::int64_t wait_ns = is_recent && out.events.empty() ? 2 * kSnapshotMinute_ns : 0;
+    const std::int64_t end_ns = facts.clock_jump.expiry_ns(*since_ns, lifetime + wait_ns);
+    if (now_ns >= end_ns) {
+      if (!out.events.empty() && out.events.back().has_volume_snapshots_dropped())
+        out.events.back().mutable_volume_snapshots_dropped()->add_numbers(each.number());
+      else
+        add_dropped(volume, each.number(), {}, out);
+      continue;
+    }
+    out.look_again(end_ns);
+    if (is_automatic(each) && !is_before_last_update(volume, each)) spare.automatic.push_back(&each);
+    if (is_recent) spare.recent.push_back(&each);
+  }
+  if (out.events.empty()) drop_for_space(facts, volume, spare, now_ns, out);
 }
 
 // Tests the times of change for equality, not for order: the owner's clock may have been set back.
@@ -153,6 +192,16 @@ bool has_changed_since(const VolumeSnapshot& snapshot, const VolumeReport& repor
   if (report.changed_at_ns() == 0) return false;
   const auto held = std::ranges::find(report.snapshots(), volume::snapshot_name(snapshot), &HeldSnapshot::name);
   return held == report.snapshots().end() || held->changed_at_ns() != report.changed_at_ns();
+}
+
+// Volumes take turns, so that many of them do not flood the log. A turn after `latest_ns` is from before a step of the
+// clock.
+std::int64_t turn_for_periodic(VolumeFacts& facts, VolumeMemory& memory, std::int64_t now_ns) {
+  const std::int64_t latest_ns = now_ns + std::ssize(facts.volumes) * kBetweenPeriodic_ns;
+  if (memory.periodic_turn_ns == 0 || memory.periodic_turn_ns > latest_ns)
+    memory.periodic_turn_ns = facts.last_periodic_turn_ns =
+        std::clamp(facts.last_periodic_turn_ns + kBetweenPeriodic_ns, now_ns, latest_ns);
+  return memory.periodic_turn_ns;
 }
 
 void request_due(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns, VolumeDecision& out) {
@@ -170,14 +219,18 @@ void request_due(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t n
   if (options.keep_hourly_ns + options.keep_daily_ns == 0 || !report->error().empty() || report->short_of_space())
     return;
   if (newest != nullptr && (newest->at_ns() == 0 || !has_changed_since(*newest, *report))) return;
-  std::int64_t& asked_ns = facts.memory[volume.spec().name()].periodic_asked_ns;  // also if it was not taken
+  VolumeMemory& memory = facts.memory[volume.spec().name()];
   std::int64_t last_ns = volume.created_at_ns();
   for (const VolumeSnapshot& each : volume.snapshots())
     if (each.kind() == VolumeSnapshot::PERIODIC && each.asked_at_ns() <= now_ns) last_ns = each.asked_at_ns();
-  const std::int64_t due_ns = std::max(last_ns + (options.keep_hourly_ns > 0 ? volume::kHourNs : kSnapshotDay_ns),
-                                       std::min(asked_ns, now_ns) + kPauseAfterRequest_ns);
+  // The last request also counts if its snapshot was not taken.
+  const std::int64_t due_ns = std::max(last_ns + (options.keep_hourly_ns > 0 ? kSnapshotMinute_ns : kSnapshotDay_ns),
+                                       std::min(memory.periodic_asked_ns, now_ns) + kSnapshotMinute_ns);
   if (now_ns < due_ns) return out.look_again(due_ns);
-  asked_ns = now_ns;
+  if (const std::int64_t turn_ns = turn_for_periodic(facts, memory, now_ns); now_ns < turn_ns)
+    return out.look_again(turn_ns);
+  memory.periodic_turn_ns = 0;
+  memory.periodic_asked_ns = now_ns;
   out.events.push_back(volume::snapshot_request(volume, VolumeSnapshot::PERIODIC, 0));
 }
 
@@ -213,7 +266,10 @@ void decide_snapshots(VolumeFacts& facts, const ClusterVolume& volume, std::int6
   if (decision.events.empty()) decide_unlisted_snapshots(facts, volume, decision);
   if (decision.events.empty()) request_due(facts, volume, now_ns, decision);
   if (decision.events.empty()) decide_missing_snapshots(facts, volume, decision);
-  if (decision.events.empty()) drop_expired(facts, volume, now_ns, decision);
+  const auto is_periodic = [](const Event& event) {
+    return event.volume_snapshot_requested().snapshot().kind() == VolumeSnapshot::PERIODIC;
+  };
+  if (std::ranges::all_of(decision.events, is_periodic)) drop_expired(facts, volume, now_ns, decision);
 }
 
 }  // namespace skein::plan

@@ -22,6 +22,7 @@ void VolumeKeeper::resume(const VolumeNote& note, std::int64_t now_ns) {
   freeze_ns_ = now_ns;
   if (note.order().volume().revision() == 0) return;
   standby_index_ = note.standby_index();
+  standing_.resume(note);
   apply(note.order(), is_frozen_ ? CopyLink::Start::resumed_frozen : CopyLink::Start::resumed, now_ns);
 }
 
@@ -31,7 +32,7 @@ void VolumeKeeper::set_order(const VolumeOrder& order, std::vector<std::string> 
   repository_ = std::move(repository);
   if (order.volume().epoch() > epoch_) {
     must_kill_ = must_kill_ || is_open() || (owns() && !is_known_);
-    users_are_killed_ = is_unchanged_ = false;
+    users_are_killed_ = is_unchanged_ = is_sealed_ = false;
     epoch_ = order.volume().epoch();
     standby_index_ = 0;
     kept_live_at_ns_ = 0;
@@ -57,6 +58,7 @@ void VolumeKeeper::drop_order(std::int64_t now_ns) {
   listed_.clear();
   failed_snapshots_.clear();
   standby_index_ = 0;
+  standing_.forget_data();
   note_may_differ_ = true;
   follow_copies(CopyLink::Start::ordered, now_ns);
   silence_.watch({}, 0, now_ns);
@@ -75,6 +77,9 @@ void VolumeKeeper::apply(VolumeOrder order, CopyLink::Start start, std::int64_t 
   std::erase_if(failed_snapshots_, [&](const auto& failed) { return !volume::find_snapshot(volume(), failed.first); });
   if (is_frozen_ && (!owns() || volume().has_opening())) must_kill_ = true;
   follow_copies(start, now_ns);
+  const VolumeCopy* const own = volume::find_copy(volume(), me_);
+  if (own == nullptr || own->standby_index() != standby_index_) standing_.end_seal();
+  if (owns() && !volume().has_opening()) standing_.forget_data();
 
   const VolumeOpening& opening = volume().opening();
   const bool takes_over = owns() && opening.reason() == VolumeOpening::FAILED_OVER && opening.from() != me_;
@@ -112,9 +117,12 @@ KeeperStep VolumeKeeper::step(KeeperTime& time) {
   KeeperStep step;
   step.timeout_ns = options_.period_ns();
   advance_move(time);
+  follow_seal(time);
+  follow_standing(time);
   if (!pool_job_ && !is_receiving_) {
     purpose_ = Purpose::other;
     step.pool = pool_job_ = next_pool_job(time);
+    job_ns_ = time.now_ns;
     job_wall_ns_ = time.wall_ns;
   }
   step.users = next_users_job(time);
@@ -142,6 +150,7 @@ std::optional<VolumeNote> VolumeKeeper::next_note(KeeperTime& time) {
   }
   note.set_standby_index(standby_index_);
   note.set_frozen(is_frozen_);
+  standing_.add_to(note);
   note_may_differ_ = !saved_ || !same(note, *saved_);
   if (!save_retry_.is_due(note_may_differ_, time)) return std::nullopt;
   may_have_note_ = true;
@@ -165,8 +174,7 @@ void VolumeKeeper::saved(const Result<void>& result, std::int64_t now_ns) {
 
 // Containers that are frozen when the order ends stay so, because another node may own the volume.
 std::optional<VolumeUsersJob> VolumeKeeper::next_users_job(KeeperTime& time) {
-  bool must_freeze = false;
-  for (auto& [node_id, link] : links_) must_freeze = link.forbids_writing(time) || must_freeze;
+  const bool must_freeze = lacks_lease(time);
   if (must_freeze && !is_frozen_) {
     // The note is saved first, so that a later daemon thaws them. A slow disk delays the freeze only a little.
     is_frozen_ = note_may_differ_ = true;
@@ -182,7 +190,8 @@ std::optional<VolumeUsersJob> VolumeKeeper::next_users_job(KeeperTime& time) {
     freeze_ns_ = time.now_ns + options_.period_ns();
     return VolumeUsersJob::freeze;
   }
-  if (users_retry_.is_due(is_frozen_ && has_order_, time)) return VolumeUsersJob::thaw;
+  const bool may_be_sealed = std::ranges::any_of(links_, [](const auto& link) { return link.second.may_be_sealed(); });
+  if (users_retry_.is_due(is_frozen_ && has_order_ && !may_be_sealed, time)) return VolumeUsersJob::thaw;
   if (move_.index == 0 || move_.is_checked) return std::nullopt;
   checked_move_ = move_.index;
   return VolumeUsersJob::check;
@@ -205,7 +214,9 @@ void VolumeKeeper::users_job_ended(const Result<void>& result, std::int64_t now_
   if (job == VolumeUsersJob::kill) {
     must_kill_ = false;
     users_are_killed_ = true;
-  } else if (job == VolumeUsersJob::thaw) {
+  } else if (job == VolumeUsersJob::freeze) {
+    writes_have_stopped_ = true;
+  } else {
     is_frozen_ = false;
     note_may_differ_ = true;
   }
@@ -225,14 +236,26 @@ VolumeGreetingReply VolumeKeeper::greeted(const std::string& caller, const Volum
 
   if (greeting.standby_index() != 0 && greeting.standby_index() != standby_index_) {
     standby_index_ = greeting.standby_index();
+    standing_.end_seal();
     note_may_differ_ = true;
   }
+  const bool is_standby = standby_index_ != 0 && greeting.standby_index() == standby_index_;
+  standing_.greeted(greeting, is_standby && held(greeting.newest()) != nullptr, now_ns);
+  reply.set_has_all(standing_.has_all());
   std::erase_if(current_at_ns_, [&](const auto& entry) { return held(entry.first) == nullptr; });
   current_at_ns_[greeting.newest()] = greeting.current_at_ns();
   reply.set_ready(takes_snapshots());
   if (!reply.ready()) reply.set_error(error());
   for (const HeldSnapshot& snapshot : contents_.snapshots) reply.add_snapshots(snapshot.name());
   return reply;
+}
+
+// The owner is released for as long as the leader has no use for the seal.
+void VolumeKeeper::follow_standing(KeeperTime& time) {
+  if (!has_order() || newest() == nullptr) return;
+  const bool is_due = order_.owner_down() && (!silence_.misses_greetings(time) || silence_.outlasts_lease(time));
+  if (is_due && standing_.hold_seal()) note_may_differ_ = true;
+  if (standing_.follow_clock(newest()->name(), time)) note_may_differ_ = true;
 }
 
 std::optional<KeeperObjection> VolumeKeeper::begin_receiving(const std::string& caller, const SnapshotOffered& offer) {
@@ -284,6 +307,13 @@ std::string VolumeKeeper::error() const {
   return save_retry_.error;
 }
 
+void VolumeKeeper::report_gap(VolumeReport& report) const {
+  const std::optional<std::int64_t> from_ns = standing_.data_at_ns();
+  if (!from_ns || silence_.watched().empty() || kept_live_at_ns_ != 0) return;
+  report.mutable_gap()->set_from_ns(*from_ns);
+  report.mutable_gap()->set_until_ns(silence_.seen_ns());
+}
+
 VolumeReport VolumeKeeper::report(KeeperTime& time) const {
   VolumeReport report;
   report.set_volume_id(pool_.id);
@@ -294,11 +324,17 @@ VolumeReport VolumeKeeper::report(KeeperTime& time) const {
   report_pool(report);
   if (owns()) {
     report_as_owner(report, time);
+    report_gap(report);
     return report;
   }
   report.set_standby_index(standby_index_);
   if (newest() != nullptr) report.set_data_epoch(newest()->epoch());
-  if (silence_.misses_greetings(time) && newest() != nullptr) report.set_data_at_ns(data_at_ns(*newest()));
+  if ((silence_.misses_greetings(time) || order_.owner_down()) && newest() != nullptr) {
+    report.set_data_at_ns(data_at_ns(*newest()));
+    report_gap(report);
+  }
+  report.set_sealed(standing_.is_sealed());
+  report.set_has_all(standing_.has_all() && saved_ && saved_->has_all() && saved_->standby_index() == standby_index_);
   report.set_owner_silent(silence_.outlasts_lease(time));
   return report;
 }

@@ -14,6 +14,7 @@
 
 #include "actors/plan/volume/keeper_link.h"
 #include "actors/plan/volume/keeper_silence.h"
+#include "actors/plan/volume/keeper_standing.h"
 #include "actors/plan/volume/keeper_time.h"
 #include "actors/ports/volume_store.h"
 #include "events/domain/spec/volume_options.h"
@@ -50,6 +51,9 @@ class VolumeKeeper {
   void resume(const VolumeNote& note, std::int64_t now_ns);  // at the daemon's start
   void set_order(const VolumeOrder& order, std::vector<std::string> repository, std::int64_t now_ns);
   void end_order(std::int64_t now_ns);
+  // The machine shuts down, and its containers have stopped: an owner sends its last changes.
+  void shut_down() { shuts_down_ = true; }
+  bool has_sent_last_changes(KeeperTime& time) const;  // or cannot
   KeeperStep step(KeeperTime& time);
 
   void saved(const Result<void>& result, std::int64_t now_ns);
@@ -87,7 +91,7 @@ class VolumeKeeper {
     std::string delivered;   // its name
     std::string error;
   };
-  enum class Purpose : unsigned char { other, round, requested, last };  // of a pool job
+  enum class Purpose : unsigned char { other, round, requested, last, seal };  // of a pool job
 
   // keeper.cpp
   void apply(VolumeOrder order, CopyLink::Start start, std::int64_t now_ns);
@@ -100,6 +104,8 @@ class VolumeKeeper {
   bool is_owner_removed() const;  // from the cluster
   std::optional<VolumeNote> next_note(KeeperTime& time);
   std::optional<VolumeUsersJob> next_users_job(KeeperTime& time);
+  void follow_standing(KeeperTime& time);
+  void report_gap(VolumeReport& report) const;
   std::int64_t data_at_ns(const HeldSnapshot& snapshot) const;
   std::string error() const;
   VolumeReport report(KeeperTime& time) const;
@@ -130,6 +136,10 @@ class VolumeKeeper {
   SendableSnapshots sendable() const;
   bool is_moving(VolumeMove::Phase phase) const { return move_.index != 0 && volume().move().phase() == phase; }
   void advance_move(KeeperTime& time);
+  bool must_seal() const { return (shuts_down_ || writes_have_stopped_) && !links_.empty(); }
+  bool lacks_lease(KeeperTime& time);
+  void follow_seal(KeeperTime& time);
+  VolumeGreeting greeting_for(const std::string& node_id, CopyLink& link, bool has_snapshots, std::int64_t now_ns);
   void call_copies(KeeperStep& step, KeeperTime& time);
   std::optional<KeeperObjection> objection_to_use(KeeperTime& time) const;
   void report_as_owner(VolumeReport& report, KeeperTime& time) const;
@@ -152,9 +162,10 @@ class VolumeKeeper {
 
   std::optional<VolumeUsersJob> users_job_;
   bool must_kill_ = false;
-  bool is_frozen_ = false;      // as in the note
-  bool froze_ = false;          // a job has begun since that was set
-  std::int64_t freeze_ns_ = 0;  // when it is next due
+  bool is_frozen_ = false;            // as in the note
+  bool froze_ = false;                // a job has begun since that was set
+  bool writes_have_stopped_ = false;  // that job has succeeded, and the cause of the freeze lasts
+  std::int64_t freeze_ns_ = 0;        // when it is next due
   std::uint64_t checked_move_ = 0;
   JobRetry users_retry_;
 
@@ -163,13 +174,14 @@ class VolumeKeeper {
   bool users_are_killed_ = false;  // since the last attempt on old data
   std::optional<PoolJob> pool_job_;
   Purpose purpose_ = Purpose::other;
-  std::int64_t job_wall_ns_ = 0;  // when it began
+  std::int64_t job_ns_ = 0, job_wall_ns_ = 0;  // when it began
   std::array<JobRetry, 6> pool_retries_;
   std::map<std::uint64_t, std::string> failed_snapshots_;  // by number: why
   std::map<std::string, std::int64_t> current_at_ns_;      // by snapshot: it has all that was written before
-  std::int64_t kept_live_at_ns_ = 0;                       // in this epoch
-  int failed_receives_ = 0;                                // in a row, in this epoch
-  std::string offered_parent_;                             // of the last snapshot that this node began to receive
+  std::map<std::string, std::int64_t> compared_ns_;  // the same by the steady clock, of those that this daemon took
+  std::int64_t kept_live_at_ns_ = 0;                 // in this epoch
+  int failed_receives_ = 0;                          // in a row, in this epoch
+  std::string offered_parent_;                       // of the last snapshot that this node began to receive
 
   std::map<std::string, CopyLink> links_;  // by node id
   std::uint64_t tickets_ = 0;
@@ -180,8 +192,12 @@ class VolumeKeeper {
   bool is_unchanged_ = false;                                   // since the newest snapshot, at the last look
   std::int64_t changed_at_ns_ = 0;
   Move move_;
+  bool shuts_down_ = false;
+  bool is_sealed_ = false;  // the newest snapshot has all that was written, and nothing writes
+  JobRetry seal_retry_;
 
   OwnerSilence silence_;
+  CopyStanding standing_;
   std::uint64_t standby_index_ = 0;
 };
 

@@ -10,12 +10,14 @@ namespace {
 
 constexpr int kUnreachablePeriods = 3, kStartGracePeriods = 3;
 constexpr std::int64_t kHurriedGreetingNs = 20'000'000;
+constexpr std::int64_t kShutdownPatienceNs = 5 * kSecondNs;
 
 }  // namespace
 
 CopyLink::CopyLink(std::uint64_t ticket, Start start, std::int64_t period_ns, std::int64_t now_ns)
     : ticket_{ticket},
       period_ns_{period_ns},
+      began_ns_{now_ns},
       answered_ns_{now_ns},
       lease_ns_{start == Start::resumed_frozen ? now_ns : now_ns + kStartGracePeriods * period_ns},
       has_lapsed_{start == Start::resumed_frozen},
@@ -23,7 +25,7 @@ CopyLink::CopyLink(std::uint64_t ticket, Start start, std::int64_t period_ns, st
 
 void CopyLink::set_order(VolumePeer peer, std::uint64_t standby_index, std::int64_t period_ns) {
   peer_ = std::move(peer);
-  standby_index_ = standby_index;
+  if (std::exchange(standby_index_, standby_index) != standby_index) may_be_sealed_ = holds_seal_ = false;
   // A lease is as long as the copy waits, which is shorter with a shorter period.
   if (period_ns < period_ns_) lease_ns_ = std::min(lease_ns_, answered_ns_ + volume::kLeasePeriods * period_ns);
   period_ns_ = period_ns;
@@ -45,6 +47,14 @@ bool CopyLink::begins_greeting(KeeperTime& time) {
   return true;
 }
 
+void CopyLink::greets_with(VolumeGreeting& greeting, bool is_sealed) {
+  greets_sealed_ = is_sealed;
+  may_be_sealed_ = may_be_sealed_ || is_sealed;
+  has_confirmed_seal_ = has_confirmed_seal_ && is_sealed;
+  greeting.set_sealed(is_sealed);
+  greeting.set_serial(++greetings_);
+}
+
 void CopyLink::answered(const Result<VolumeGreetingReply>& reply, std::int64_t now_ns) {
   is_greeting_ = is_unasked_ = false;
   has_failed_ = !reply;
@@ -62,6 +72,9 @@ void CopyLink::answered(const Result<VolumeGreetingReply>& reply, std::int64_t n
   lease_ns_ = std::max(lease_ns_, greeting_ns_ + volume::kLeasePeriods * period_ns_);
   has_lapsed_ = false;
   was_heard_ = true;
+  holds_seal_ = reply->has_all() && !greets_sealed_;
+  may_be_sealed_ = greets_sealed_ || holds_seal_;
+  has_confirmed_seal_ = greets_sealed_;
   if (!is_ready_) return;
   if (!was_ready) hurried_wait_ns_ = period_ns_;
   ready_ns_ = now_ns;
@@ -88,8 +101,13 @@ bool CopyLink::forbids_writing(KeeperTime& time) {
 }
 
 bool CopyLink::forbids_mounting(KeeperTime& time) const {
-  if (is_superseded_ || is_unasked_) return true;
+  if (is_superseded_ || is_unasked_ || may_be_sealed()) return true;
   return standby_index_ != 0 && (!was_heard_ || time.reached(lease_ns_ - period_ns_));
+}
+
+bool CopyLink::seems_lost(KeeperTime& time) const {
+  const bool is_late = !is_ready_ && time.reached(std::max(ready_ns_, began_ns_) + kShutdownPatienceNs);
+  return is_late || is_superseded_ || send_retry_.failures > kMoveFailuresMax;
 }
 
 bool CopyLink::is_complete(const SendableSnapshots& snapshots, std::uint64_t epoch) const {
@@ -116,7 +134,9 @@ std::optional<SnapshotOffered> CopyLink::begins_send(const SendableSnapshots& sn
 
   SnapshotOffered offer;
   *offer.mutable_snapshot() = *snapshots[chosen].held;
-  for (std::size_t distance = 1; distance < count && offer.parent().empty(); ++distance) {
+  // A whole snapshot needs no parent, whatever is wrong with that. It costs more, so differences are tried again.
+  const bool is_whole = send_retry_.failures % kSendsPerWholeSend == kSendsPerWholeSend - 1;
+  for (std::size_t distance = 1; distance < count && offer.parent().empty() && !is_whole; ++distance) {
     if (distance <= chosen && is_there(chosen - distance))
       offer.set_parent(snapshots[chosen - distance].held->name());
     else if (is_there(chosen + distance))
@@ -134,7 +154,7 @@ void CopyLink::sent(const std::string& snapshot, const Result<void>& result, std
     send_retry_ = {};
     has_.insert(snapshot);
     sent_since_greeting_.insert(snapshot);
-    return;
+    return hurry();  // the greeting tells the copy the age of its data
   }
   // The copy may have the snapshot after all, or lack the parent.
   send_retry_.failed(result.refusal().text, now_ns);
@@ -146,7 +166,9 @@ VolumeCopyStatus CopyLink::status(KeeperTime& time) const {
   VolumeCopyStatus status;
   status.set_node_id(peer_.node_id);
   status.set_data_at_ns(data_at_ns_);
-  status.set_reachable(!time.reached(answered_ns_ + kUnreachablePeriods * period_ns_));
+  // The leader ends the role of a standby that is not reachable, and with it the seal.
+  status.set_reachable(!(holds_seal_ && standby_index_ != 0) &&
+                       !time.reached(answered_ns_ + kUnreachablePeriods * period_ns_));
   // One greeting that fails is no news: a new copy opens its port only when it has its order.
   status.set_error(status.reachable() && has_failed_ ? send_retry_.error : error());
   return status;

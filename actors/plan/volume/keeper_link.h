@@ -41,6 +41,13 @@ class CopyLink {
   bool is_superseded() const { return is_superseded_; }
   std::int64_t ready_ns() const { return ready_ns_; }  // when it last said so
 
+  // ---- the seal ----
+  void greets_with(VolumeGreeting& greeting, bool is_sealed);
+  // The copy may believe that it has all data, so nothing may be written.
+  bool may_be_sealed() const { return standby_index_ != 0 && may_be_sealed_; }
+  bool has_confirmed_seal() const { return has_confirmed_seal_; }
+  bool seems_lost(KeeperTime& time) const;  // so that a shutdown does not wait for it
+
   // ---- snapshots ----
   bool has(const std::string& snapshot) const { return has_.contains(snapshot); }
   bool is_complete(const SendableSnapshots& snapshots, std::uint64_t epoch) const;
@@ -64,13 +71,17 @@ class CopyLink {
   bool is_greeting_ = false, needs_probe_ = false, is_probing_ = false;
   std::int64_t greeting_ns_ = kKeeperLongAgo, probe_ns_ = 0;  // when the last ones began
   std::int64_t hurried_wait_ns_ = 0;
-  std::int64_t answered_ns_, ready_ns_ = kKeeperLongAgo;
+  std::int64_t began_ns_, answered_ns_, ready_ns_ = kKeeperLongAgo;
   std::int64_t lease_ns_;  // its end
   bool has_lapsed_;        // the copy may have taken over, so only its daemon can renew the lease
   bool is_unasked_;        // since the daemon's start
   bool was_heard_ = false, is_superseded_ = false, is_ready_ = false;
   bool has_failed_ = false;  // the last greeting
   std::string error_;
+  std::uint64_t greetings_ = 0;
+  bool greets_sealed_ = false;  // in the last greeting
+  bool may_be_sealed_ = false, has_confirmed_seal_ = false;
+  bool holds_seal_ = false;  // its last reply has refused to release the owner
 
   std::set<std::string> has_;
   std::set<std::string> sent_since_greeting_;  // the reply may lack them

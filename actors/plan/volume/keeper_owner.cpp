@@ -45,26 +45,33 @@ SendableSnapshots VolumeKeeper::sendable() const {
   return snapshots;
 }
 
+VolumeGreeting VolumeKeeper::greeting_for(const std::string& node_id, CopyLink& link, bool has_snapshots,
+                                          std::int64_t now_ns) {
+  const bool has_note = saved_ && saved_->order().volume().epoch() == epoch_;
+  const VolumeCopy* const noted = has_note ? volume::find_copy(saved_->order().volume(), node_id) : nullptr;
+  link.greeted_index = noted != nullptr && noted->standby_index() == link.standby_index() ? link.standby_index() : 0;
+  VolumeGreeting greeting;
+  greeting.set_volume_id(pool_.id);
+  greeting.set_epoch(epoch_);
+  greeting.set_standby_index(link.greeted_index);
+  link.greets_with(greeting, is_sealed_ && has_snapshots && link.has(newest()->name()));
+  if (!has_snapshots) return greeting;
+  greeting.set_newest(newest()->name());
+  greeting.set_current_at_ns(data_at_ns(*newest()));
+  for (const auto& [name, at_ns] : compared_ns_)
+    if (link.has(name) && (!greeting.has_age_ns() || now_ns - at_ns < greeting.age_ns()))
+      greeting.set_age_ns(now_ns - at_ns);
+  return greeting;
+}
+
 void VolumeKeeper::call_copies(KeeperStep& step, KeeperTime& time) {
   const SendableSnapshots snapshots = links_.empty() ? SendableSnapshots{} : sendable();
   for (auto& [node_id, link] : links_) {
     for (const SendableSnapshot& one : snapshots)
       if (link.has(one.held->name())) link.has_data_until(one.held->at_ns());
-    if (link.begins_greeting(time)) {
-      const bool has_note = saved_ && saved_->order().volume().epoch() == epoch_;
-      const VolumeCopy* const noted = has_note ? volume::find_copy(saved_->order().volume(), node_id) : nullptr;
-      link.greeted_index =
-          noted != nullptr && noted->standby_index() == link.standby_index() ? link.standby_index() : 0;
-      VolumeGreeting greeting;
-      greeting.set_volume_id(pool_.id);
-      greeting.set_epoch(epoch_);
-      greeting.set_standby_index(link.greeted_index);
-      if (!snapshots.empty()) {
-        greeting.set_newest(newest()->name());
-        greeting.set_current_at_ns(data_at_ns(*newest()));
-      }
-      step.greetings.push_back({link.ticket(), link.peer(), std::move(greeting)});
-    }
+    if (link.begins_greeting(time))
+      step.greetings.push_back(
+          {link.ticket(), link.peer(), greeting_for(node_id, link, !snapshots.empty(), time.now_ns)});
     if (link.begins_probe(time)) step.probes.emplace_back(link.ticket(), link.peer().host);
     if (std::optional<SnapshotOffered> offer = link.begins_send(snapshots, time)) {
       offer->set_volume_id(pool_.id);
@@ -101,6 +108,31 @@ void VolumeKeeper::sent(std::uint64_t ticket, const Result<void>& result, std::i
   if (move_.index == 0 || link->peer().node_id != volume().move().to()) return;
   move_.failed_sends = result ? 0 : move_.failed_sends + 1;
   if (move_.failed_sends >= kMoveFailuresMax && move_.delivered.empty()) move_.error = result.refusal().text;
+}
+
+// ---- the seal ------------------------------------------------------------------------------------------------------
+
+bool VolumeKeeper::lacks_lease(KeeperTime& time) {
+  bool lacks = false;
+  for (auto& [node_id, link] : links_) lacks = link.forbids_writing(time) || lacks;
+  return lacks;
+}
+
+void VolumeKeeper::follow_seal(KeeperTime& time) {
+  writes_have_stopped_ = writes_have_stopped_ && lacks_lease(time);
+  if (must_seal()) return;
+  if (purpose_ == Purpose::seal) purpose_ = Purpose::other;
+  if (!std::exchange(is_sealed_, false)) return;
+  for (auto& [node_id, link] : links_) link.hurry();
+}
+
+bool VolumeKeeper::has_sent_last_changes(KeeperTime& time) const {
+  if (!owns() || volume().has_opening() || volume().removing()) return true;
+  const auto has_given_up = [](const JobRetry& retry) { return retry.failures >= kMoveFailuresMax; };
+  if (has_given_up(seal_retry_) || std::ranges::any_of(pool_retries_, has_given_up)) return true;
+  if (is_known_ && !is_open()) return true;
+  return std::ranges::all_of(
+      links_, [&](const auto& link) { return link.second.has_confirmed_seal() || link.second.seems_lost(time); });
 }
 
 // ---- moves ---------------------------------------------------------------------------------------------------------
@@ -145,6 +177,7 @@ std::optional<KeeperObjection> VolumeKeeper::objection_to_use(KeeperTime& time) 
     return KeeperObjection{{Errc::unavailable, fmt::format("volume {} {}", pool_.name, why)}, may_pass};
   };
   if (volume().removing()) return because("is being removed", false);
+  if (shuts_down_) return because("cannot be used while the node shuts down", false);
   if (!is_open() || must_kill_) {
     const std::string why = error();
     const bool is_lost = is_known_ && !volume().has_opening() && !must_kill_;

@@ -153,6 +153,12 @@ std::optional<PoolJob> VolumeKeeper::next_snapshot_job(KeeperTime& time) {
     name_after(*snapshot, job.snapshot);
     return job;
   }
+  if (seal_retry_.is_due(must_seal() && !is_sealed_, time)) {
+    purpose_ = Purpose::seal;
+    PoolJob job = round_job();
+    job.needs_unused = !writes_have_stopped_;
+    return job;
+  }
   if (move_.is_unused) return std::nullopt;
   if (is_moving(VolumeMove::STOPPING) && order_.idle() && move_.error.empty()) {
     if (!time.reached(move_.last_snapshot.at_ns)) return std::nullopt;
@@ -227,6 +233,8 @@ void VolumeKeeper::pool_job_failed(const PoolJob& job, const Refusal& why, std::
   if (job.kind == PoolJobKind::discard) must_kill_ = must_kill_ || (order_.discard() && why.code == Errc::conflict);
   if (purpose_ == Purpose::requested) {
     if (volume::find_snapshot(volume(), job.snapshot.number())) failed_snapshots_[job.snapshot.number()] = why.text;
+  } else if (purpose_ == Purpose::seal) {
+    seal_retry_.failed(why.text, now_ns);
   } else if (purpose_ == Purpose::last) {
     move_.last_snapshot.failed(why.text, now_ns, is_mounted ? kQuickRetryNs : kSecondNs);
     const bool gives_up = is_mounted ? now_ns - move_.last_snapshot.first_ns >= kMoveWaitNs
@@ -251,8 +259,16 @@ void VolumeKeeper::compared(const PoolJob& job, const std::string& newest_before
   const bool took_changes =
       job.kind == PoolJobKind::snapshot && is_new && newest()->changed_at_ns() == newest()->at_ns();
   is_unchanged_ = !contents_.live_changed && !took_changes;
-  if (job.kind == PoolJobKind::snapshot || !contents_.live_changed) current_at_ns_ = {{newest()->name(), job_wall_ns_}};
+  if (job.kind == PoolJobKind::snapshot || !contents_.live_changed) {
+    current_at_ns_ = {{newest()->name(), job_wall_ns_}};
+    std::erase_if(compared_ns_, [&](const auto& entry) { return held(entry.first) == nullptr; });
+    compared_ns_[newest()->name()] = job_ns_;
+  }
   if (job.kind != PoolJobKind::snapshot) return;
+  if (purpose_ == Purpose::seal) {
+    is_sealed_ = true;
+    for (auto& [node_id, link] : links_) link.retry_now();
+  }
   move_.failed_snapshots = 0;
   if (purpose_ == Purpose::round) {
     round_snapshot_ = is_new ? newest()->name() : "";
@@ -285,6 +301,7 @@ void VolumeKeeper::report_pool(VolumeReport& report) const {
   for (const HeldSnapshot& snapshot : contents_.snapshots)
     if (snapshot.number() != 0) *report.add_snapshots() = snapshot;
   report.set_used_bytes(contents_.used_bytes);
+  report.set_data_bytes(contents_.data_bytes);
   report.set_pool_bytes(contents_.pool_bytes);
   report.set_short_of_space(contents_.short_of_space);
 

@@ -31,6 +31,7 @@ bool OwnerSilence::begins_probe(KeeperTime& time) {
 
 void OwnerSilence::probed(MachineAnswer answer, std::int64_t now_ns) {
   is_probing_ = false;
+  if (answer != MachineAnswer::silent) answered_ns_ = now_ns;
   const std::int64_t gap_ns = now_ns - (since_ns_ ? until_ns_ : probe_ns_);
   if (answer != MachineAnswer::silent || probe_ns_ <= greeted_ns_ || gap_ns > kProbeGapPeriods * period_ns_)
     return since_ns_.reset();

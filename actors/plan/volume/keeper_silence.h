@@ -22,12 +22,14 @@ class OwnerSilence {
 
   bool misses_greetings(KeeperTime& time) const;
   bool outlasts_lease(KeeperTime& time) const;
+  std::int64_t seen_ns() const { return std::max(greeted_ns_, answered_ns_); }  // when the machine last was not silent
 
  private:
   std::string node_id_;
   std::int64_t period_ns_ = 0;
   std::int64_t greeted_ns_ = 0;             // or when the watch began
   std::int64_t probe_ns_ = kKeeperLongAgo;  // when the last one began
+  std::int64_t answered_ns_ = kKeeperLongAgo;
   bool is_probing_ = false;
   std::optional<std::int64_t> since_ns_;  // of the series
   std::int64_t until_ns_ = 0;

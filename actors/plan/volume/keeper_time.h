@@ -16,6 +16,8 @@ inline constexpr std::int64_t kQuickRetryNs = 100'000'000;
 // The tasks of a move may stop after a round as short as this, or after so many rounds.
 inline constexpr std::int64_t kShortRoundNs = kSecondNs;
 inline constexpr int kMoveRoundsMax = 4;
+// Of the attempts to send a snapshot that fail in a row, each third is of the whole snapshot.
+inline constexpr int kSendsPerWholeSend = 3;
 // A move fails after so many failures in a row, or when it has waited for so long.
 inline constexpr int kMoveFailuresMax = 3;
 inline constexpr std::int64_t kMoveWaitNs = 30 * kSecondNs;

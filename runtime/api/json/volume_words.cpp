@@ -53,6 +53,7 @@ std::string opened_words(const VolumeOpened& opened) {
   if (opened.reason() == VolumeOpening::RESTORED) return text + " after a restore";
   if (!opened.snapshot().empty()) text += ", from snapshot " + opened.snapshot();
   if (opened.reason() != VolumeOpening::FAILED_OVER) return text;
+  if (opened.loses_nothing()) return text + "; nothing is lost";
   return fmt::format(
       "{} with the data of {}; {:.1f} seconds are lost, and what the former owner may have written later", text,
       rfc3339(WallTime{opened.data_at_ns()}), static_cast<double>(opened.lost_ns()) / 1e9);
