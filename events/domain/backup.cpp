@@ -63,6 +63,24 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
   }
 }
 
+void note_attempt(VolumeBackup& state, const VolumeBackup& ended) {
+  if (ended.failure().empty()) return void(state = ended);
+  state.set_run(ended.run());
+  state.set_failure(ended.failure());
+}
+
+Result<std::string> id_to_restore(const Cluster& state, const std::string& volume, const VolumeBackup& last,
+                                  const std::string& typed) {
+  const std::string& id = typed.empty() ? last.id() : typed;
+  if (!settings::is_on(state.spec(), settings::kBackupSecret))
+    return Refusal{Errc::failed_precondition, "there is no repository for backups: the setting backup.secret is off"};
+  if (id.empty())
+    return Refusal{Errc::failed_precondition,
+                   "volume " + volume + " has no backup; --backup ID takes one of those that `restic snapshots` lists"};
+  if (!is_snapshot_id(id)) return invalid("the id of a backup has 8 to 64 hexadecimal digits");
+  return id;
+}
+
 std::vector<std::string> problems(const Cluster& state, WallTime now) {
   std::vector<std::string> found;
   if (!settings::is_on(state.spec(), settings::kBackupSecret)) return found;

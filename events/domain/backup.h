@@ -16,8 +16,10 @@ namespace skein::backup {
 
 inline constexpr std::size_t kRepositoryBytesMax = 16 * 1024;  // of the secret's text
 inline constexpr std::size_t kFailureBytesMax = 1000;          // longer ones are cut
-// BackupState.failure begins with this if the cluster and all other volumes were backed up.
-inline constexpr std::string_view kVolumesFailed = "no backup of volume ";
+// BackupState.failure begins with this if the cluster and all that it does not name were backed up.
+inline constexpr std::string_view kVolumesFailed = "no backup of ";
+// A drill keeps each plain volume under its name and this, so that it uses none that the machine has.
+inline constexpr const char* kDrillSuffix = ".drill";
 // Among the variables of each order: the cluster's name in the repository.
 inline constexpr std::string_view kHostVariable = "RESTIC_HOST";
 inline constexpr std::string_view kHostPrefix = "skein-";  // the cluster's id follows
@@ -28,6 +30,10 @@ Result<Decision> begin(const Cluster& state);
 // Nothing unless `run` is under way. An empty `failure` is a success.
 Decision end(const Cluster& state, std::uint64_t run, std::string failure, std::string opened_with = {});
 void evolve(Cluster& state, const Event& event, const RecordHead& head);  // ignores other events
+void note_attempt(VolumeBackup& state, const VolumeBackup& ended);        // a failure keeps the last success
+// `typed`, or else the id of `last`. Refused: there is no repository, or no such id.
+Result<std::string> id_to_restore(const Cluster& state, const std::string& volume, const VolumeBackup& last,
+                                  const std::string& typed);
 
 // Sentences for people. None while backup.secret is off. Overdue: no success within two periods of backup.every.
 std::vector<std::string> problems(const Cluster& state, WallTime now);

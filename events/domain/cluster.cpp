@@ -13,6 +13,7 @@
 #include "events/domain/log_retention.h"
 #include "events/domain/network.h"
 #include "events/domain/node.h"
+#include "events/domain/plain_backups.h"
 #include "events/domain/revert.h"
 #include "events/domain/sequence.h"
 #include "events/domain/settings.h"
@@ -189,7 +190,7 @@ void fold(Cluster& state, const JoinTokenRotated& rotated) {
 
 // Not what an UpdateCluster cannot overwrite: keys of encrypted networks, the end of a root's replacement, volumes.
 bool is_by_user(const Event& event) {
-  if (tags::is_about_tag(event)) return false;
+  if (tags::is_about_tag(event) || plain_backups::is_about_plain_backup(event)) return false;
   if (revert::is_about_revert(event) || event.has_records_dropped()) return false;
   const bool finished = event.has_root_rotation_ended() && !event.root_rotation_ended().given_up();
   const bool is_own_key = event.has_network_keys_rotated() || event.has_value_key_created();
@@ -199,6 +200,7 @@ bool is_by_user(const Event& event) {
 void evolve_storage(Cluster& state, const Event& event, const RecordHead& head) {
   if (volume_homes::is_about_volume(event)) return volume_homes::evolve(state, event, head);
   if (event.has_backup_begun() || event.has_backup_ended()) return backup::evolve(state, event, head);
+  if (plain_backups::is_about_plain_backup(event)) return plain_backups::evolve(state, event, head);
   CHECK(event.has_local_move_begun() || event.has_local_move_advanced() || event.has_local_move_ended(),
         "not an event of the cluster");
   local_moves::evolve(state, event, head);

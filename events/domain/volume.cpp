@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "events/domain/backup.h"
 #include "events/domain/stamp.h"
 
 namespace skein::volume {
@@ -94,12 +95,6 @@ void drop_snapshots(ClusterVolume& state, const VolumeSnapshotsDropped& dropped)
   erase_items(*state.mutable_snapshots(), is_named);
 }
 
-void end_backup(ClusterVolume& state, const VolumeBackup& ended) {
-  if (ended.failure().empty()) return void(*state.mutable_backup() = ended);
-  state.mutable_backup()->set_run(ended.run());
-  state.mutable_backup()->set_failure(ended.failure());
-}
-
 void evolve_snapshots(ClusterVolume& state, const Event& event, const RecordHead& head) {
   switch (event.body_case()) {
     case Event::kVolumeSnapshotRequested:
@@ -112,7 +107,7 @@ void evolve_snapshots(ClusterVolume& state, const Event& event, const RecordHead
     case Event::kVolumeSnapshotsDropped:
       return drop_snapshots(state, event.volume_snapshots_dropped());
     case Event::kVolumeBackupEnded:
-      return end_backup(state, event.volume_backup_ended().backup());
+      return backup::note_attempt(*state.mutable_backup(), event.volume_backup_ended().backup());
     default:
       CHECK(false, "not an event of a volume");
   }

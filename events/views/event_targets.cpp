@@ -56,6 +56,12 @@ std::string_view name_in(const Event& event) {
       return event.local_move_advanced().volume();
     case Event::kLocalMoveEnded:
       return event.local_move_ended().volume();
+    case Event::kPlainBackupEnded:
+      return event.plain_backup_ended().volume();
+    case Event::kPlainRestoreBegun:
+      return event.plain_restore_begun().volume();
+    case Event::kPlainRestoreEnded:
+      return event.plain_restore_ended().volume();
     default:
       return {};
   }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <map>
 #include <string_view>
 #include <utility>
@@ -13,6 +12,7 @@
 #include "events/domain/service.h"
 #include "events/domain/spec/dependency.h"
 #include "events/domain/spec/route_labels.h"
+#include "events/domain/spec/ways_out.h"
 #include "events/domain/volume_snapshots.h"
 #include "tools/skein/compose/compose_service.h"
 #include "tools/skein/compose/stack_deployment.h"
@@ -50,14 +50,6 @@ LabelList sorted_labels_of(const std::map<std::string, std::string>& labels) {
     label.set_value(value);
   }
   return list;
-}
-
-// A read-only mount does not keep a program from using a socket or a device.
-bool may_contain_socket(const std::string& source) {
-  const std::string path = (std::filesystem::path{source} / "").lexically_normal().string();
-  if (path == "/" || path == "/var/" || path.ends_with(".sock/") || path.ends_with(".socket/")) return true;
-  return path.starts_with("/run/") || path.starts_with("/var/run/") || path.starts_with("/dev/") ||
-         path.starts_with("/proc/");
 }
 
 class StackCloner {
@@ -207,7 +199,7 @@ Result<void> StackCloner::put_file(FileReference& reference, bool secret, const 
 // The nodes' own volumes are not known here, so the log's index in the name makes sure that it is a new one.
 void StackCloner::put_other_mount(Mount mount, ServiceSpec& spec) {
   const std::string source = mount.source();
-  if (mount.type() == Mount::NPIPE || (mount.type() == Mount::BIND && may_contain_socket(source)))
+  if (mount.type() == Mount::NPIPE || (mount.type() == Mount::BIND && service::may_contain_socket(source)))
     return note(spec, source + " is not mounted, because it may be or contain a socket or a device");
   if (mount.type() == Mount::BIND) {
     mount.set_read_only(true);
@@ -304,7 +296,7 @@ Result<void> StackCloner::add_service(const ServiceSpec& original) {
   if (!container.pull().auth_payload().empty()) note(spec, "it has no registry login");
   container.clear_pull();
   const std::string driver = spec.task().log_driver().name();
-  if (!driver.empty() && driver != "json-file" && driver != "local" && driver != "none") {
+  if (!service::keeps_logs_on_node(spec.task().log_driver())) {
     spec.mutable_task()->mutable_log_driver()->Clear();
     spec.mutable_task()->mutable_log_driver()->set_name("json-file");
     note(spec, "its logs stay on the node, and do not go to " + driver);
