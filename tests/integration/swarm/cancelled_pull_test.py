@@ -54,6 +54,21 @@ class CancelledPullTest(unittest.TestCase):
         self.assertNotIn("large", self.worker.docker("images"))
         self.assertNotIn("images: cannot", self.worker.log())
 
+    def test_a_daemon_that_waits_for_a_download_uses_no_processor(self):
+        def used_s():
+            with open("/proc/%d/stat" % self.worker.process.pid, encoding="ascii") as file:
+                return sum(map(int, file.read().split()[13:15])) / os.sysconf("SC_CLK_TCK")
+
+        def received():
+            with open("/proc/%d/net/dev" % self.worker.process.pid, encoding="ascii") as file:
+                return next(int(line.split()[1]) for line in file if "eth0" in line)
+
+        self.manager.docker("push", self.image)
+        self.create("shop")
+        before_s, enough = used_s(), received() + 400_000  # that takes 3 s
+        wait_until(lambda: received() > enough, "more of the image")
+        self.assertLess(used_s() - before_s, 0.3)
+
     def test_an_update_cancels_a_pull(self):
         self.manager.docker("push", self.image)
         self.create("shop")
