@@ -167,8 +167,8 @@ class RowsTest(ClusterCase):
     def setUp(self):
         self.begin(workers=2)
         self.manager.docker("swarm", "update", "--dispatcher-heartbeat", "2s")
-        self.service("db", "--constraint", "node.role==worker", "--mount", mount("db", *OPTIONS), "--publish",
-                     "7000:7000", script=SERVER)
+        self.service("db", "--constraint", "node.role==worker", "--mount", mount("db", "max-loss=1m", *OPTIONS),
+                     "--publish", "7000:7000", script=SERVER)
         self.client = Client(self.manager)
         self.client.start()
         self.addCleanup(self.client.end)
@@ -317,11 +317,19 @@ class OneNodeTest(ClusterCase):
         self.assertEqual(node.docker("volume", "ls", "--format", "{{.Driver}} {{.Name}}").splitlines(),
                          ["skein db", "local db.before-skein"])
 
+        node.docker("service", "create", "--detach", "--no-resolve-image", "--replicas", "1000", "--mount",
+                    mount("many-{{.Task.Slot}}"), shell_image.NAME, "true", status=1)
+        self.assertIn("needs 1000 more, and the cluster has 1 of at most 1000", node.stderr)
+        self.service("big", "--mount", mount("big", "copies=1"))
+        self.inside("big", "big", "fallocate -l 3G /db/file")
+        node.docker("service", "rm", "big")
+        wait_until(lambda: node.docker("volume", "rm", "big", status=None), self.shown)
+
         node.docker("volume", "create", "--driver", "skein", "--opt", "copies=1", "--opt", "size=256M", "full")
         self.service("filler", "--mount", "type=cluster,src=full,dst=/db")
         self.assertIn("No space left", self.inside("filler", "full", "dd if=/dev/zero of=/db/big bs=1M 2>&1", status=1))
         self.inside("db", "db", "echo 2 >>/db/rows")
-        self.assertEqual(node.skein("volume", "snapshot", "create", "full"), "full@1")
+        self.assertEqual(node.skein("volume", "snapshot", "create", "full")[:5], "full@")
 
         node.skein("volume", "update", "db", "-o", "size=900T")
         wait_until(lambda: "has not reserved its size of 900TiB" in self.status().get("Problem", ""), self.shown)

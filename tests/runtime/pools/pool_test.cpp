@@ -18,6 +18,7 @@
 #include "events/base/files.h"
 #include "runtime/volumes/pools/pool_programs.h"
 #include "runtime/volumes/pools/subvolumes.h"
+#include "runtime/volumes/pools/zero_writes.h"
 #include "tests/support/scratch_directory.h"
 
 namespace skein::pools {
@@ -130,6 +131,75 @@ TEST_F(PoolTest, CopiesDifferencesInBothDirections) {
   ASSERT_DONE(one->drop({"s1", "s2"}));
   ASSERT_DONE(opened("c")->activate_copy(*one->snapshot_folder("s3"), 1));
   EXPECT_EQ(read_text(data("c") + "/rows"), "12");
+}
+
+// The first owner's parent is a snapshot of its own, and not one that it has received.
+TEST_F(PoolTest, SharedExtentsReturnToTheFirstOwner) {
+  const auto one = active("a"), other = opened("b");
+  std::ofstream{data("a") + "/rows"} << std::string(kMiB, 'x');
+  ASSERT_DONE(one->snapshot(named("s1")));
+  ASSERT_DONE(copy(*one, *other, ""));
+  ASSERT_DONE(other->activate_snapshot("s1", 2));
+  ASSERT_DONE(run_programs({{"cp", "--reflink=always", data("b", 2) + "/rows", data("b", 2) + "/again"}}, gate_));
+  fs::remove(data("b", 2) + "/rows");
+  ASSERT_DONE(other->snapshot(named("s2")));
+  ASSERT_DONE(copy(*other, *one, "s1"));
+  EXPECT_EQ(read_text(*one->snapshot_folder("s2") + "/_data/again"), std::string(kMiB, 'x'));
+  EXPECT_EQ(names_in(folder_ + "/a/snapshots").size(), 2U);
+}
+
+TEST_F(PoolTest, APunchedHoleIsSentAsAHole) {
+  const auto one = active("a"), other = opened("b");
+  const UniqueFd file{::open((data("a") + "/image").c_str(), O_RDWR | O_CREAT, 0600)};
+  const std::string block(8192, 'x'), zeros(8192, '\0');
+  for (const off_t at : {0 * kMiB, 10 * kMiB, 40 * kMiB}) ASSERT_EQ(::pwrite(file.get(), block.data(), 8192, at), 8192);
+  ASSERT_DONE(one->snapshot(named("s1")));
+  ASSERT_DONE(copy(*one, *other, ""));
+  ASSERT_EQ(::fallocate(file.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 100, 20 * kMiB), 0);
+  ASSERT_EQ(::pwrite(file.get(), zeros.data(), 8192, 41 * kMiB), 8192);  // only these zeros extend the file
+  ASSERT_DONE(one->snapshot(named("s2")));
+  const std::string stream = scratch_.path("stream");
+  ASSERT_DONE(run_programs(
+      {{"btrfs", "-q", "send", "-f", stream, "-p", *one->snapshot_folder("s1"), *one->snapshot_folder("s2")}}, gate_));
+  const std::string filtered = ZeroWrites{}.pass(read_text(stream));
+  EXPECT_LT(filtered.size(), 20'000U);
+  ASSERT_DONE(replace_file(stream, filtered));
+  ASSERT_DONE(copy(*one, *other, "s1", "cat >/dev/null; cat " + stream));
+  const std::string copied = *other->snapshot_folder("s2") + "/_data/image";
+  EXPECT_TRUE(read_text(copied) == read_text(data("a") + "/image"));
+  struct stat info = {};
+  ASSERT_EQ(::stat(copied.c_str(), &info), 0);
+  EXPECT_LT(info.st_blocks * 512, 64 * 1024);
+}
+
+TEST_F(PoolTest, SnapshotsDoNotTakeTheSpaceOfTheSize) {
+  const auto pool = active("a");
+  for (const char* name : {"s1", "s2", "s3", "s4", "s5"}) {
+    fs::remove(data("a") + "/log");
+    const UniqueFd file{::open((data("a") + "/log").c_str(), O_WRONLY | O_CREAT, 0600)};
+    ASSERT_EQ(::fallocate(file.get(), 0, 0, 90 * kMiB), 0) << name;
+    ASSERT_DONE(pool->snapshot(named(name)));
+    gate_.wait_for(std::chrono::milliseconds{250});  // the period of PoolSet
+    pool->keep_space_free();
+  }
+  EXPECT_EQ(pool->contents(true)->data_bytes, 90U * kMiB);
+  EXPECT_LT(pool->contents(true)->pool_bytes, (256U + 5 * 90) * kMiB);
+}
+
+TEST_F(PoolTest, OffersTheSpareDiskOnlyWhileItIsUsed) {
+  const auto pool = active("a", 0);
+  const std::string image = folder_ + "/d.b.a.img";
+  users_ = {"db"};
+  pool->keep_space_free();
+  const UniqueFd file{::open((data("a") + "/big").c_str(), O_WRONLY | O_CREAT, 0600)};
+  ASSERT_EQ(::fallocate(file.get(), 0, 0, 2048 * kMiB), 0);
+  pool->keep_space_free();
+  const std::uint64_t reserved = pool->contents(true)->pool_bytes;
+  EXPECT_THAT(reserved, testing::AllOf(testing::Gt(2048 * kMiB), testing::Lt(4096 * kMiB)));
+  users_.clear();
+  pool->keep_space_free();
+  EXPECT_EQ(fs::file_size(image), pool->contents(true)->pool_bytes);
+  EXPECT_LT(fs::file_size(image), 5120 * kMiB);
 }
 
 TEST_F(PoolTest, KeepsNothingOfAStreamThatIsCutOrWrong) {

@@ -91,6 +91,46 @@ TEST_F(KeeperRules, AStandbyIsNamedOnlyWhenItsOrderIsSaved) {
   EXPECT_EQ(greeting.standby_index(), 7U);
 }
 
+TEST_F(KeeperRules, AnOwnerDoesNotWriteWhileAStandbyHoldsTheSeal) {
+  reply.set_has_all(true);
+  keeper.set_order(order, {}, now_ns);
+  pass(5);
+  EXPECT_FALSE(may_mount());
+  EXPECT_FALSE(report.copies(0).reachable()) << "so the leader ends its role";
+  order.mutable_volume()->mutable_copies(0)->clear_standby_index();
+  keeper.set_order(order, {}, now_ns);
+  EXPECT_TRUE(may_mount());
+}
+
+TEST(CopyStandingRules, ASealThatArrivesAfterItsEndDoesNotCount) {
+  CopyStanding standing;
+  VolumeGreeting sealed, ended;
+  sealed.set_sealed(true);
+  sealed.set_serial(4);
+  ended.set_serial(5);
+  standing.greeted(ended, true, 0);
+  standing.greeted(sealed, true, 0);
+  EXPECT_FALSE(standing.is_sealed());
+}
+
+TEST(CopyLinkRules, AFailedSendFallsBackToAWholeOne) {
+  std::array<HeldSnapshot, 2> held;
+  held[0].set_name("r1-1");
+  held[1].set_name("r1-2");
+  VolumeGreetingReply reply;
+  reply.set_ready(true);
+  reply.add_snapshots("r1-1");
+  CopyLink link{1, CopyLink::Start::ordered, kSecondNs, 0};
+  std::vector<std::string> parents;
+  for (std::int64_t now_ns = 0; parents.size() < 4; now_ns += 60 * kSecondNs) {
+    KeeperTime time{now_ns, now_ns};
+    link.answered(reply, now_ns);
+    parents.push_back(link.begins_send({{&held[0]}, {&held[1]}}, time).value().parent());
+    link.sent("r1-2", Refusal{}, now_ns);
+  }
+  EXPECT_EQ(parents, (std::vector<std::string>{"r1-1", "r1-1", "", "r1-1"}));
+}
+
 TEST_F(KeeperRules, TheRepositoryIsNotSaved) {
   keeper.set_order(order, {"RESTIC_PASSWORD=word"}, now_ns);
   pass(1);

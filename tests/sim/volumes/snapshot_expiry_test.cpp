@@ -2,6 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "actors/plan/volume/director_parts.h"
+#include "events/domain/volume.h"
 
 namespace skein::plan {
 namespace {
@@ -55,18 +56,50 @@ TEST_F(SnapshotExpiry, TheFirstWriteAfterAnIdleMonthKeepsTheDataOfThatMonth) {
   EXPECT_EQ(dropped_at(720 + 168), 1U);
 }
 
-TEST_F(SnapshotExpiry, AnHourlyOneStaysForADayAfterTheWeekend) {
+TEST_F(SnapshotExpiry, TheLastOneBeforeAWeekendStaysAsADailyOne) {
   for (const int hour : {9, 17, 81}) take_at(hour);
-  EXPECT_EQ(dropped_at(81 + 23), 0U);
-  EXPECT_EQ(dropped_at(81 + 24), 17U);
+  EXPECT_EQ(dropped_at(17 + 23), 0U);
+  EXPECT_EQ(dropped_at(17 + 24), 9U);
+  state.mutable_snapshots()->DeleteSubrange(0, 1);
+  EXPECT_EQ(dropped_at(81 + 167), 0U);
+  EXPECT_EQ(dropped_at(81 + 168), 17U);
+}
+
+// With a write in each round, for three days.
+TEST_F(SnapshotExpiry, RecentOnesAreDenseAndOldOnesThin) {
+  constexpr std::int64_t kMinuteNs = 60 * kSecondNs, kEndNs = 72 * volume::kHourNs;
+  take_at(1);
+  state.set_last_snapshot(1);
+  after_report(1, 1, 1);
+  VolumeReport report;
+  RecordHead head;
+  for (head.at_ns = volume::kHourNs; head.at_ns < kEndNs; head.at_ns += 20 * kSecondNs) {
+    report.set_changed_at_ns(head.at_ns);
+    report.clear_snapshots();
+    report.add_snapshots()->set_name(volume::snapshot_name(*state.snapshots().rbegin()));
+    facts.set_report("owner", report);
+    VolumeDecision decision;
+    decide_snapshots(facts, state, head.at_ns, decision);
+    if (!decision.events.empty()) ++head.index;
+    for (const Event& event : decision.events) volume::evolve(state, event, head);
+  }
+  for (int at = 1; at < state.snapshots_size(); ++at) {
+    const std::int64_t age_ns = kEndNs - state.snapshots(at).asked_at_ns();
+    const std::int64_t minutes = age_ns < 30 * kMinuteNs         ? 1
+                                 : age_ns < 170 * kMinuteNs      ? 10
+                                 : age_ns < 23 * volume::kHourNs ? 60
+                                                                 : 1440;
+    EXPECT_LE(state.snapshots(at).asked_at_ns() - state.snapshots(at - 1).asked_at_ns(), minutes * kMinuteNs) << age_ns;
+  }
+  EXPECT_LT(state.snapshots_size(), 80);
+  EXPECT_LE(head.index, 2U * 72 * 60) << "two records for each snapshot";
 }
 
 TEST_F(SnapshotExpiry, AJumpOfTheClockCountsAfterADay) {
   for (const int hour : {9, 17, 18}) take_at(hour);
   facts.clock_jump = {1000 * volume::kHourNs, 1020 * volume::kHourNs};
-  EXPECT_EQ(dropped_at(1018 + 23), 0U);
-  EXPECT_EQ(dropped_at(1018 + 24), 17U);
-  EXPECT_EQ(dropped_at(1020 + 24), 9U);
+  EXPECT_EQ(dropped_at(1017 + 23), 0U);
+  EXPECT_EQ(dropped_at(1017 + 24), 9U);
 }
 
 TEST_F(SnapshotExpiry, OneWithADateInTheFutureStopsNeitherNewOnesNorExpiry) {

@@ -51,9 +51,10 @@ void VolumeCluster::deploy(const std::string& service, const std::string& volume
   mount.set_target("/data");
   mount.set_volume_driver(driver);
   mount.set_has_volume_options(!driver.empty());
-  const std::map<std::string, std::string> options{{"copies", std::to_string(plan_.copies)},
-                                                   {"failover", fmt::format("{}s", 15 * kPeriod / 1s)},
-                                                   {"interval", fmt::format("{}s", kInterval / 1s)}};
+  std::map<std::string, std::string> options{{"copies", std::to_string(plan_.copies)},
+                                             {"failover", fmt::format("{}s", 15 * kPeriod / 1s)},
+                                             {"interval", fmt::format("{}s", kInterval / 1s)}};
+  if (plan_.accepts_loss) options["max-loss"] = "5m";
   for (const auto& [key, value] : options) {
     if (driver.empty()) break;
     Label& option = *mount.add_volume_options();
@@ -260,6 +261,10 @@ void VolumeCluster::follow(const Event& event) {
   if (event.has_volume_opened()) {
     openings[logged_epoch_] = event.volume_opened();
     ++counts[VolumeOpening::Reason_Name(event.volume_opened().reason())];
+    if (event.volume_opened().loses_nothing()) ++counts["failovers without a loss"];
+    const bool may_lose =
+        event.volume_opened().reason() == VolumeOpening::FAILED_OVER && !event.volume_opened().loses_nothing();
+    if (may_lose && !plan_.accepts_loss && forced.empty()) violate("a failover loses what nobody has accepted");
   }
   if (event.has_local_move_advanced() && event.local_move_advanced().phase() == VolumeMove::CLEANING)
     ++counts["plain moves"];
@@ -390,7 +395,9 @@ void VolumeCluster::check_rows() {
     if (std::ranges::binary_search(live, number) || before_restore.contains(number)) continue;
     const Row& row = rows[number];
     const bool was_announced = std::any_of(openings.upper_bound(row.epoch), openings.end(), [&](const auto& opening) {
-      return opening.second.reason() == VolumeOpening::FAILED_OVER && opening.second.data_at_ns() <= row.at_ns;
+      const VolumeOpened& opened = opening.second;
+      return opened.reason() == VolumeOpening::FAILED_OVER && !opened.loses_nothing() &&
+             opened.data_at_ns() <= row.at_ns;
     });
     const std::string which = fmt::format("row {} of epoch {}, written at {:.3f},", number, row.epoch,
                                           static_cast<double>(row.at_ns - began_ns_) / 1e9);
@@ -398,6 +405,13 @@ void VolumeCluster::check_rows() {
     if (!left_behind.contains(number)) return violate(which + " is in no snapshot LEFT_BEHIND");
     ++counts["rows left behind"];
   }
+}
+
+Command move_to(VolumeCluster& cluster, const VolumeMachine& to) {
+  Command command;
+  command.mutable_move_volume()->set_volume_id(cluster.volume().id());
+  command.mutable_move_volume()->set_node_id(to.host.id());
+  return command;
 }
 
 }  // namespace skein::sim

@@ -26,6 +26,7 @@ class VolumeCluster {
     int copies = 2;
     bool on_workers = false;  // only they run the services
     bool starts_first = false;
+    bool accepts_loss = true;  // max-loss=5m
   };
   struct Row {
     std::int64_t at_ns = 0;
@@ -98,5 +99,7 @@ class VolumeCluster {
   std::set<std::string> unlisted_, taken_;  // names of snapshots: of another log; listed as taken by this one
   std::vector<std::string> story_;
 };
+
+Command move_to(VolumeCluster& cluster, const VolumeMachine& to);
 
 }  // namespace skein::sim

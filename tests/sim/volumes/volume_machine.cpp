@@ -38,6 +38,7 @@ VolumeMachine::VolumeMachine(VolumeWorld& world, test::TestHost& test_host) : ho
 
 void VolumeMachine::kill_daemon() {
   host.kill();
+  last_changes_.reset();
   ++deaths_;
   listens = false;
   busy_pools_.clear();
@@ -50,7 +51,18 @@ void VolumeMachine::power_off() {
   while (!uses.empty()) end_container(uses.begin()->first);
 }
 
+void VolumeMachine::shut_down() {
+  if (!is_on) return;
+  power_off();
+  is_on = true;
+  const NodeVolumes::Thread thread{[this](std::function<void()> act) { after(0, std::move(act)); },
+                                   std::bind_front(&VolumeMachine::after, this), [this] { return world_.now_ns; }};
+  last_changes_ = std::make_unique<NodeVolumes>(host.id(), *this, clock_, thread);
+  last_changes_->shut_down([this] { after(0, [this] { power_off(); }); });
+}
+
 void VolumeMachine::start_daemon() {
+  if (last_changes_) power_off();
   is_on = true;
   if (host.up()) return;
   daemon_since_ns = world_.now_ns;

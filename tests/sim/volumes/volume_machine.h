@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/agent/node_volumes.h"
 #include "actors/ports/volume_store.h"
 #include "tests/actors/test_host.h"
 
@@ -59,6 +60,7 @@ class VolumeMachine final : public VolumeStore, public Executor {
 
   void kill_daemon();
   void power_off();
+  void shut_down();  // stops the containers, sends the last changes, and then powers off
   void start_daemon();
   bool runs(const std::string& task) const;
   Pool* pool_named(const std::string& volume);
@@ -121,6 +123,12 @@ class VolumeMachine final : public VolumeStore, public Executor {
   std::set<std::uint64_t> installed_, set_aside_;
   std::set<std::string> busy_pools_;
   std::uint64_t deaths_ = 0;
+  struct WorldClock final : Clock {
+    explicit WorldClock(const VolumeWorld& its) : world{its} {}
+    WallTime now() const override { return {world.now_ns}; }
+    const VolumeWorld& world;
+  } clock_{world_};
+  std::unique_ptr<NodeVolumes> last_changes_;  // during a shutdown
 };
 
 }  // namespace skein::sim

@@ -159,6 +159,20 @@ void set_attributes(const std::string& data) {
   set("/*", "user.rsync.%other", "1");
 }
 
+// Reading a terabyte of holes would take longer than the test may.
+TEST_F(LocalMovesTest, HolesAreNeitherReadNorSent) {
+  const std::string look = "for f in d/* 'w[*\\'; do stat -c '%n %s %a %u %h %y' \"$f\"; tail -c 9 \"$f\"; done";
+  from.create("db", R"(mkdir d; for f in d/image 'w[*\'; do truncate -s 500G "$f"; echo one >> "$f"; done
+                       ln d/image d/same; chown 7 d/image; chmod 640 d/image)");
+  copy_until_quiet();
+  from.sh("truncate -s 600G d/new d/image; echo two >> d/image");
+  const std::string expected = from.sh(look);
+  finish();
+  EXPECT_EQ(to.sh(look), expected);
+  EXPECT_EQ(to.sh("dd if=d/image bs=1 count=4 skip=500G status=none"), "one\n");
+  EXPECT_LT(std::stoi(to.sh("du -sk .")), 1024);
+}
+
 TEST_F(LocalMovesTest, EverythingAboutTheFilesStaysWhetherTheyComeInTheFirstPassOrALaterOne) {
   for (const bool is_later : {false, true}) {
     from.create("db", "true");
