@@ -34,7 +34,7 @@ void add_labels_of_spec(const google::protobuf::Message& body, LabelMap& into) {
     into[label.key()] = label.value();
 }
 
-// Of the services that own the plain volume of a ReleaseVolume or MoveLocalVolume.
+// Of the services that own the plain volume that a command names.
 template <class CommandBody>
 void add_labels_of_owners(const CommandBody& body, const View& view, std::vector<LabelMap>& into) {
   if (!view.cluster()) return;
@@ -169,6 +169,7 @@ std::vector<LabelMap> labels_for_rules(const Command& command, const View& view)
   std::vector<LabelMap> all;
   if (command.has_release_volume()) add_labels_of_owners(command.release_volume(), view, all);
   if (command.has_move_local_volume()) add_labels_of_owners(command.move_local_volume(), view, all);
+  if (command.has_restore_plain_volume()) add_labels_of_owners(command.restore_plain_volume(), view, all);
   if (command.has_create_volume()) add_labels_of_source(command.create_volume(), view, all);
   if (const AggregateRow& row = row_of(aggregate_of(command)); row.has_table()) {
     const google::protobuf::Message& body =

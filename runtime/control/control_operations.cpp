@@ -54,6 +54,7 @@ constexpr std::array kControlOperations{
     submitted("Submit/SnapshotVolume", "volume snapshot create"),
     submitted("Submit/RemoveVolumeSnapshot", "volume snapshot rm"),
     submitted("Submit/RestoreVolume", "volume restore"),
+    submitted("Submit/RestorePlainVolume", "volume restore"),
     grpc_call("Submit/ReadProblems", "status", Effect::quiet),
     grpc_call("Submit/ReadRouteStatus", "service ls", Effect::quiet),
     grpc_call("Submit/ReadVolumeStatus", "volume ls", Effect::quiet),

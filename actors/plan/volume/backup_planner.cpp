@@ -11,6 +11,7 @@
 #include "events/domain/backup.h"
 #include "events/domain/settings.h"
 #include "events/domain/volume.h"
+#include "events/domain/volume_homes.h"
 
 namespace skein::plan {
 namespace {
@@ -50,15 +51,15 @@ std::string address_mark(const backup::Repository& repository) {
   return {};
 }
 
-std::string failed_volumes_text(const std::vector<const ClusterVolume*>& failed) {
-  if (failed.empty()) return {};
-  std::string text = std::string{backup::kVolumesFailed} + failed[0]->spec().name();
-  for (std::size_t i = 1; i < std::min(failed.size(), kFailedVolumesNamed); ++i)
-    text += ", " + failed[i]->spec().name();
-  if (failed.size() > kFailedVolumesNamed)
-    text += " and " + std::to_string(failed.size() - kFailedVolumesNamed) + " more";
-  if (failed.size() > 1) text += "; " + failed[0]->spec().name();
-  return text + ": " + failed[0]->backup().failure();
+// Names the first few, and gives the reason of the first.
+std::string missing_parts_text(const std::vector<backup::Omission>& missing) {
+  if (missing.empty()) return {};
+  std::string text = std::string{backup::kVolumesFailed} + missing[0].what;
+  for (std::size_t i = 1; i < std::min(missing.size(), kFailedVolumesNamed); ++i) text += ", " + missing[i].what;
+  if (missing.size() > kFailedVolumesNamed)
+    text += " and " + std::to_string(missing.size() - kFailedVolumesNamed) + " more";
+  if (missing.size() > 1) text += "; " + missing[0].what;
+  return text + ": " + missing[0].why;
 }
 
 }  // namespace
@@ -143,12 +144,16 @@ class BackupPlanner::Pass {
     for (const BackupVolume& each : in_.volumes)
       if (const std::string& id = each.state->opening().source().backup(); !id.empty() && !each.state->removing())
         order.add_needed(id);
+    for (const VolumeHome& home : in_.cluster.volumes())
+      if (home.has_restore()) order.add_needed(home.restore().backup());
   }
 
   bool is_restoring() const {
-    return std::ranges::any_of(in_.volumes, [](const BackupVolume& each) {
-      return !each.state->opening().source().backup().empty() && !each.state->owner().empty();
-    });
+    const auto is_fetched = [](const VolumeHome& home) { return !home.restore().node_id().empty(); };
+    return std::ranges::any_of(in_.cluster.volumes(), is_fetched) ||
+           std::ranges::any_of(in_.volumes, [](const BackupVolume& each) {
+             return !each.state->opening().source().backup().empty() && !each.state->owner().empty();
+           });
   }
 
   void open_repository() {
@@ -220,7 +225,7 @@ class BackupPlanner::Pass {
     // A failed attempt may have left a snapshot that is newer than the one in the log, which would then be forgotten.
     // A restore takes no lock.
     const std::int64_t keep_ns =
-        run_.failure.empty() && !is_restoring() ? settings::duration_ns(in_.cluster.spec(), settings::kBackupKeep) : 0;
+        !run_.attempt_failed && !is_restoring() ? settings::duration_ns(in_.cluster.spec(), settings::kBackupKeep) : 0;
     const BackupReport* report = order_on_leader(BackupOrder::CLUSTER, "cluster" + of_run, keep_ns);
     if (report == nullptr) return;
     if (report->error().empty()) return end_run(run_.failure);
@@ -229,7 +234,7 @@ class BackupPlanner::Pass {
 
   void continue_volumes() {
     std::vector<const BackupVolume*> open;
-    std::vector<const ClusterVolume*> failed;
+    std::vector<backup::Omission> failed;
     for (const BackupVolume& each : in_.volumes) {
       const ClusterVolume& state = *each.state;
       if (state.removing() || state.owner().empty() || run_.skipped.contains(state.id())) continue;
@@ -237,10 +242,10 @@ class BackupPlanner::Pass {
         open.push_back(&each);
         if (snapshot_of_backup_run(state, run_.index) != nullptr) ++busy_;
       } else if (!state.backup().failure().empty()) {
-        failed.push_back(&state);
+        failed.push_back({"volume " + state.spec().name(), state.backup().failure()});
       }
     }
-    bool all_done = true;
+    bool all_done = continue_plain_volumes(failed);
     for (const BackupVolume* each : open) {
       if (const VolumeSnapshot* snapshot = snapshot_of_backup_run(*each->state, run_.index)) {
         store(*each, *snapshot);
@@ -253,7 +258,86 @@ class BackupPlanner::Pass {
       all_done = false;
     }
     if (all_done) run_.volumes_done_ns = in_.now.ns;
-    run_.failure = failed_volumes_text(failed);
+    run_.attempt_failed = !failed.empty();
+    run_.failure = missing_parts_text(failed);
+    if (in_.omitted.empty()) return;
+    run_.failure += (failed.empty() ? "" : "; ") + missing_parts_text(in_.omitted) + "; " + backup::kHowToSkip;
+  }
+
+  // A node stores one at a time, because each may need a copy on its disk. Returns whether all are done.
+  bool continue_plain_volumes(std::vector<backup::Omission>& failed) {
+    std::set<std::string> busy_nodes;
+    bool all_done = true;
+    std::vector<std::pair<const BackupPlainVolume*, std::string>> open;
+    for (const BackupPlainVolume& each : in_.plain) {
+      const VolumeHome& home = *each.home;
+      std::string key = "plain/" + std::to_string(run_.index) + "/" + home.node_id() + "/" + home.volume();
+      if (home.backup().run() != run_.index && !run_.skipped.contains(key))
+        open.emplace_back(&each, std::move(key));
+      else if (home.backup().run() == run_.index && !home.backup().failure().empty())
+        failed.push_back({"volume " + home.volume(), home.backup().failure()});
+    }
+    std::ranges::stable_partition(open, [this](const auto& each) { return run_.ordered_at_ns.contains(each.second); });
+    for (const auto& [each, key] : open) {
+      const std::string& node_id = each->home->node_id();
+      if (!each->node_ready || each->is_busy) {
+        wait_for_plain(*each, key);
+      } else if (!busy_nodes.contains(node_id) && std::ssize(busy_nodes) < kVolumesAtOnce) {
+        store_plain(*each, key);
+        if (!run_.skipped.contains(key)) busy_nodes.insert(node_id);
+      }
+      all_done = all_done && run_.skipped.contains(key);
+    }
+    return all_done;
+  }
+
+  void wait_for_plain(const BackupPlainVolume& each, const std::string& key) {
+    const VolumeHome& home = *each.home;
+    const std::string why =
+        each.node_ready ? "it is being moved or restored"
+                        : "its node " + home.hostname() +
+                              " is down or was removed; to give the volume up: skein volume release " + home.volume();
+    run_.ordered_at_ns.erase(key);
+    if (has_waited(key, why, each.node_ready ? kSnapshotNs : kOwnerDownNs)) end_plain(home).set_failure(why);
+  }
+
+  void store_plain(const BackupPlainVolume& each, const std::string& key) {
+    const VolumeHome& home = *each.home;
+    BackupOrder order;
+    order.set_key(key);
+    order.set_kind(BackupOrder::PLAIN);
+    order.set_volume_id(std::to_string(fnv1a(home.service() + "/" + home.volume())));  // the same after a move
+    order.set_volume(home.volume());
+    order.set_home_index(volume_homes::index_on_node(in_.cluster, home.volume(), home.node_id()));
+    order.set_may_be_absent(!each.is_mounted);
+    order.set_at_ns(run_.ordered_at_ns.try_emplace(key, in_.now.ns).first->second);
+    for (const std::string& line : node_environment()) order.add_environment(line);
+    const std::int64_t at_ns = order.at_ns();
+    out_.orders.emplace(home.node_id(), std::move(order));
+    const BackupReport* report = report_of(key);
+    if (report == nullptr) {
+      const std::string why = "its node " + home.hostname() + " has not stored it within 24 hours";
+      if (has_waited(key, why, kStoreNs)) end_plain(home).set_failure(why);
+    } else if (!report->error().empty()) {
+      end_plain(home).set_failure(backup::shortened(report->error()));
+    } else if (report->id().empty() && !each.is_mounted) {
+      run_.skipped.insert(key);
+    } else if (!backup::is_snapshot_id(report->id())) {
+      end_plain(home).set_failure("its node has reported no id of a backup");
+    } else {
+      VolumeBackup& ended = end_plain(home);
+      ended.set_id(report->id());
+      ended.set_data_at_ns(at_ns);
+    }
+  }
+
+  VolumeBackup& end_plain(const VolumeHome& home) {
+    PlainBackupEnded& ended =
+        *out_.cluster_events.emplace_back(event_for(in_.cluster.id())).mutable_plain_backup_ended();
+    ended.set_volume(home.volume());
+    ended.set_node_id(home.node_id());
+    ended.mutable_backup()->set_run(run_.index);
+    return *ended.mutable_backup();
   }
 
   // The owner looks for changes only once in its interval, so a run that a user has asked for does not rely on this.
@@ -269,11 +353,15 @@ class BackupPlanner::Pass {
            last.data_at_ns() <= in_.now.ns;
   }
 
-  // The volume's backup fails with `what` if this is called with it for `limit_ns` without a break.
-  void wait(const ClusterVolume& state, const std::string& what, std::int64_t limit_ns) {
-    Wait& current = run_.waits[state.id()];
+  // Whether this has been called with `what` for `limit_ns` without a break.
+  bool has_waited(const std::string& volume, const std::string& what, std::int64_t limit_ns) {
+    Wait& current = run_.waits[volume];
     if (current.what != what || current.since_ns > in_.now.ns) current = Wait{what, in_.now.ns};
-    if (has_come(current.since_ns + limit_ns)) fail(state, what);
+    return has_come(current.since_ns + limit_ns);
+  }
+
+  void wait(const ClusterVolume& state, const std::string& what, std::int64_t limit_ns) {
+    if (has_waited(state.id(), what, limit_ns)) fail(state, what);
   }
 
   void request_snapshot(const BackupVolume& each) {

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "events/domain/backup_scope.h"
 #include "events/domain/decision.h"
 #include "events/proto/state.pb.h"
 #include "events/proto/volume_orders.pb.h"
@@ -21,6 +22,14 @@ struct BackupVolume {
   bool owner_ready;
 };
 
+// One for each name on a node.
+struct BackupPlainVolume {
+  const VolumeHome* home;
+  bool node_ready;
+  bool is_busy;     // its folder is about to be renamed
+  bool is_mounted;  // by the spec of a service; otherwise a user may have removed it
+};
+
 struct BackupInput {
   const Cluster& cluster;
   std::vector<BackupVolume> volumes;
@@ -28,6 +37,8 @@ struct BackupInput {
   Result<Payload> secret;                       // refused: why it cannot be read
   std::map<std::string, BackupReport> reports;  // of all nodes, by key
   WallTime now;
+  std::vector<BackupPlainVolume> plain = {};  // these two are read only during a run
+  std::vector<backup::Omission> omitted = {};
 };
 
 struct BackupPlan {
@@ -68,7 +79,9 @@ class BackupPlanner {
     std::set<std::string> stored;      // short ids of the newest snapshots in the repository at that time
     std::int64_t volumes_done_ns = 0;  // when CLUSTER was ordered; 0: not yet
     std::string failure;               // of volumes, once they are done
-    std::set<std::string> skipped;     // ids of volumes
+    bool attempt_failed = false;       // not only omissions
+    std::set<std::string> skipped;     // ids of volumes, and keys of the orders of plain ones
+    std::map<std::string, std::int64_t> ordered_at_ns;  // by the key of an order PLAIN
     std::map<std::string, Wait> waits;
   };
   struct Opening {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/plan/volume/plain_restores.h"
+#include "events/domain/backup.h"
 #include "events/domain/stamp.h"
 
 namespace skein::plan {
@@ -89,6 +91,7 @@ void VolumeDirector::plan_backups(std::int64_t now_ns, VolumePlan& plan) {
     if (const auto node = facts_.nodes.find(node_id); node != facts_.nodes.end())
       for (const BackupReport& report : node->second.backups)
         if (report.key() == order.key()) input.reports[report.key()] = report;
+  if (backup::is_running(*facts_.cluster)) add_plain_volumes(facts_, input);
   const std::vector<std::string> repository = backup_plan_.repository;
   backup_plan_ = backups_.plan(input);
   if (std::exchange(facts_.repository_problem, backup_plan_.repository_problem) != backup_plan_.repository_problem)
@@ -96,6 +99,7 @@ void VolumeDirector::plan_backups(std::int64_t now_ns, VolumePlan& plan) {
   if (repository != backup_plan_.repository)
     for (const auto& [node_id, orders] : orders_) resend_.insert(node_id);
   const std::uint64_t run = facts_.cluster->backup().ended_at_ns() == 0 ? facts_.cluster->backup().run() : 0;
+  propose({}, continue_plain_restores(facts_, backup_plan_, now_ns), plan);
   propose({}, {std::move(backup_plan_.cluster_events), run}, plan);
   for (auto& [id, events] : backup_plan_.volume_events) propose(names_.at(id), {std::move(events), run}, plan);
 }

@@ -6,9 +6,9 @@
 #include <utility>
 
 #include "actors/plan/volume/director_parts.h"
+#include "actors/plan/volume/plain_restores.h"
 #include "events/domain/backup.h"
 #include "events/domain/local_moves.h"
-#include "events/domain/settings.h"
 
 namespace skein::plan {
 namespace {
@@ -138,15 +138,10 @@ Result<VolumeSource> source_of_restore(const VolumeFacts& facts, const ClusterVo
                                        const RestoreVolume& command) {
   VolumeSource source;
   if (command.number() == 0) {
-    source.set_backup(command.backup().empty() ? volume.backup().id() : command.backup());
-    const std::string& id = source.backup();
-    if (!settings::is_on(facts.cluster->spec(), settings::kBackupSecret))
-      return not_now("there is no repository for backups: the setting backup.secret is off");
-    if (id.empty())
-      return not_now("volume " + volume.spec().name() +
-                     " has no backup; --backup ID takes one of those that `restic snapshots` lists");
-    if (id.size() < 8 || id.size() > 64 || id.find_first_not_of("0123456789abcdef") != std::string::npos)
-      return invalid("the id of a backup has 8 to 64 hexadecimal digits");
+    const Result<std::string> id =
+        backup::id_to_restore(*facts.cluster, volume.spec().name(), volume.backup(), command.backup());
+    if (!id) return id.refusal();
+    source.set_backup(*id);
     return source;
   }
   const Result<const VolumeSnapshot*> snapshot = taken_snapshot(volume, command.number());
@@ -272,6 +267,8 @@ Result<VolumeCommandEvents> decide_volume_command(const VolumeFacts& facts, cons
   };
   if (command.has_begin_backup()) return of(nullptr, events_of(backup::begin(*facts.cluster)));
   if (command.has_move_local_volume()) return of(nullptr, decide_local_move(facts, command.move_local_volume()));
+  if (command.has_restore_plain_volume())
+    return of(nullptr, decide_plain_restore(facts, command.restore_plain_volume()));
   const google::protobuf::Message& body =
       Command::GetReflection()->GetMessage(command, Command::descriptor()->FindFieldByNumber(command.body_case()));
   const auto* field = body.GetDescriptor()->FindFieldByName("volume_id");

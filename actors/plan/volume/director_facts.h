@@ -103,7 +103,9 @@ struct VolumeFacts {
   std::string repository_problem;                                  // BackupPlan.repository_problem
   std::int64_t began_ns = 0;                                       // when this term was first told of a volume
   std::int64_t last_periodic_turn_ns = 0;                          // of any volume
-  ClockJump clock_jump;                                            // the last one before this term
+  bool logs_plain_backups = true;                                  // the level of the log allows their events
+  bool is_drill = false;
+  ClockJump clock_jump;  // the last one before this term
 
   // These keep `reporters` in step with VolumeNodeFacts::volumes. REQUIRES that the node is in `nodes`.
   void set_report(const std::string& node_id, const VolumeReport& report);

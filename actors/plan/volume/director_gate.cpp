@@ -5,6 +5,7 @@
 
 #include "actors/plan/service/slots.h"
 #include "actors/plan/volume/director_parts.h"
+#include "actors/plan/volume/plain_restores.h"
 #include "events/domain/local_moves.h"
 #include "events/views/event_targets.h"
 
@@ -152,6 +153,8 @@ class VolumeGate {
   }
 
   void check_plain() {
+    for (const volume::Mounted& each : mounted_)
+      wait(why_being_restored(facts_, each.name, waiting_.spec->spec().name()));
     if (facts_.draining.empty() && facts_.cluster->local_moves().empty() && own_.empty()) {
       for (const volume::Mounted& each : mounted_) note_cause(each.name);
       return;

@@ -8,6 +8,7 @@
 #include "actors/plan/volume/director.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/local_moves.h"
+#include "events/domain/plain_backups.h"
 #include "events/domain/settings.h"
 #include "events/domain/stamp.h"
 #include "events/views/event_targets.h"
@@ -86,6 +87,8 @@ VolumeReports bounded_reports(VolumeReports reports) {
 void VolumeDirector::touch(const std::string& name) {
   if (facts_.volumes.contains(name) || facts_.demands.contains(name)) changed_.insert(name);
   local_changed_ = local_changed_ || !facts_.cluster->local_moves().empty() || is_on_draining_node(facts_, name);
+  backup_changed_ =
+      backup_changed_ || (knows_secret_ && plain_backups::restore_of(*facts_.cluster, name, {}) != nullptr);
   if (facts_.volumes.empty()) return;
   for (const std::string& other : facts_.companions(name)) {
     if (facts_.volumes.contains(other)) changed_.insert(other);
@@ -274,6 +277,11 @@ void VolumeDirector::stack_is(const std::string& volume, std::vector<WaitingTask
 void VolumeDirector::secret_is(Result<Payload> secret) {
   secret_ = std::move(secret);
   knows_secret_ = backup_changed_ = true;
+}
+
+void VolumeDirector::set_log_kind(std::uint32_t level, bool is_drill) {
+  facts_.logs_plain_backups = level >= plain_backups::kLevel;
+  facts_.is_drill = is_drill;
 }
 
 void VolumeDirector::answered(const std::string& name, const std::string& failure, std::int64_t now_ns) {

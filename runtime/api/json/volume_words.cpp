@@ -77,6 +77,15 @@ std::string volume_backup_words(const VolumeBackup& ended) {
   return fmt::format("backup {:.8} has the data of {}", ended.id(), rfc3339(WallTime{ended.data_at_ns()}));
 }
 
+std::string plain_restore_words(const Event& event) {
+  const PlainRestoreEnded& ended = event.plain_restore_ended();
+  if (event.has_plain_restore_ended())
+    return "volume " + ended.volume() + (ended.failure().empty() ? " is restored" : ": " + ended.failure());
+  const PlainRestore& restore = event.plain_restore_begun().restore();
+  return fmt::format("volume {} from backup {:.8}{}", event.plain_restore_begun().volume(), restore.backup(),
+                     restore.hostname().empty() ? "" : " on " + restore.hostname());
+}
+
 std::string local_move_words(const Event& event) {
   const LocalMoveAdvanced& advanced = event.local_move_advanced();
   const LocalMoveEnded& ended = event.local_move_ended();
@@ -167,6 +176,12 @@ std::string volume_event_words(const Event& event) {
       return dropped_snapshots_words(event.volume_snapshots_dropped());
     case Event::kVolumeBackupEnded:
       return volume_backup_words(event.volume_backup_ended().backup());
+    case Event::kPlainBackupEnded:
+      return "volume " + event.plain_backup_ended().volume() + ": " +
+             volume_backup_words(event.plain_backup_ended().backup());
+    case Event::kPlainRestoreBegun:
+    case Event::kPlainRestoreEnded:
+      return plain_restore_words(event);
     case Event::kBackupBegun:
       return "of the cluster and its volumes";
     case Event::kBackupEnded:
