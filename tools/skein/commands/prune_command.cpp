@@ -75,9 +75,9 @@ std::string warning_for(std::string_view path, const PruneFlags& flags) {
          (flags.all ? " and unused images" : " and images without a name");
 }
 
-// Asks on a terminal; scripts mean what they say.
+// As with docker, the answer may come from a pipe.
 bool is_meant(Session& session, std::string_view path, const PruneFlags& flags) {
-  if (flags.force || !session.console.terminal) return true;
+  if (flags.force) return true;
   session.console.out << "WARNING! This will remove " << warning_for(path, flags)
                       << ".\nAre you sure you want to continue? [y/N] " << std::flush;
   std::string answer;
@@ -86,7 +86,11 @@ bool is_meant(Session& session, std::string_view path, const PruneFlags& flags) 
 }
 
 int prune_all(Session& session, std::string_view path, const PruneFlags& flags) {
-  if (!is_meant(session, path, flags)) return kDone;
+  if (!is_meant(session, path, flags)) {
+    if (session.console.terminal) return kDone;
+    session.console.out << '\n';
+    return session.misuse("nothing was removed; add --force to confirm");
+  }
   const bool everything = path == "system";
   std::int64_t freed = 0;
   for (const Prunable& each : kPrunable) {
