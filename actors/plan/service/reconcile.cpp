@@ -227,7 +227,7 @@ void Reconciler::roll() {
   plan_.roll_back = out.roll_back;
   plan_.needs_reports_of = out.needs_reports_of;
   look_again(out.look_again_at_ns);
-  const bool start_first = policy_of(*in_.service).order() == UpdateConfig::START_FIRST;
+  const bool start_first = starts_first();
   for (const Slot* slot : out.replace) renew(*slot, start_first);
   // The next plan has the new status, and does not restart a failed task beside its running predecessor.
   if (start_first && out.failed != nullptr) plan_.new_tasks.clear();
@@ -246,6 +246,11 @@ bool Reconciler::deserted(const Slot& slot) const {
 bool Reconciler::is_on_paused_node(const Slot& slot) const {
   const Node* node = replicated() ? nullptr : find_node_(slot.key.node);
   return node != nullptr && node->spec().availability() == NodeSpec::PAUSE;
+}
+
+// A volume that a slot owns has one writer at a time.
+bool Reconciler::starts_first() const {
+  return !owns_volumes_ && policy_of(*in_.service).order() == UpdateConfig::START_FIRST;
 }
 
 void Reconciler::renew(const Slot& slot, bool start_first) {
@@ -329,15 +334,14 @@ bool Reconciler::waits_for_image(const TaskWithSpec& old, const TaskWithSpec& ne
   const bool is_paused_retry = is_paused(*in_.service) && next.task->replaces() != old.task->id();
   const bool is_stuck = status.state() == TASK_PENDING && !status.error().empty() && !is_paused_retry;
   return dirty_(old) && running(*old.task) && next.task->desired() < up() && status.state() < TASK_READY && !is_stuck &&
-         policy_of(*in_.service).order() != UpdateConfig::START_FIRST &&
-         old.spec->spec().task().container().image() != next.spec->spec().task().container().image();
+         !starts_first() && old.spec->spec().task().container().image() != next.spec->spec().task().container().image();
 }
 
 bool Reconciler::outlived(const TaskWithSpec& other, const TaskWithSpec& best) {
   if (!dirty_(other)) return !comes_after(*other.task, *best.task);  // same spec: one task is enough
   if (other.task->status().state() < TASK_ASSIGNED) return true;     // an older spec, not yet on a node: not needed
   const bool held_for_it = best.task->replaces() == other.task->id() && best.task->desired() < up();
-  const bool start_first = policy_of(*in_.service).order() == UpdateConfig::START_FIRST && !held_for_it;
+  const bool start_first = starts_first() && !held_for_it;
   if (start_first) return running(*best.task) || (takes_its_place(other, best) && makes_room(other, best));
   return makes_room(other, best);
 }
@@ -356,7 +360,6 @@ bool Reconciler::makes_room(const TaskWithSpec& old, const TaskWithSpec& waiting
 bool Reconciler::takes_its_place(const TaskWithSpec& old, const TaskWithSpec& waiting) {
   const TaskStatus& status = waiting.task->status();
   if (status.state() != TASK_PENDING || status.error().empty()) return false;
-  if (owns_volumes_) return true;  // it cannot go to another node
   const std::vector<std::uint32_t> held = Demand{*old.spec}.host_ports;
   const std::vector<std::uint32_t> wanted = Demand{*waiting.spec}.host_ports;
   if (std::ranges::find_first_of(held, wanted) != held.end()) return true;

@@ -98,6 +98,7 @@ class Reconciler {
   void roll();
   bool deserted(const Slot& slot) const;
   bool is_on_paused_node(const Slot& slot) const;
+  bool starts_first() const;
   void renew(const Slot& slot, bool start_first);
 
   void rebalance();
