@@ -7,6 +7,7 @@
 #include "actors/plan/service/assignment.h"
 #include "events/domain/file_versions.h"
 #include "events/domain/image_pins.h"
+#include "events/domain/service.h"
 #include "events/domain/settings.h"
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/spec/skein_labels.h"
@@ -47,18 +48,26 @@ void add_credentials(const World& world, AssignedTask& assigned) {
 
 // The home of any service counts, because the node has one volume of that name. With volumes.wait, a task that is not
 // on its home was placed before a release. It gets the index 1, so that a node which has lost the data rejects it.
+// A task that follows no home may use what its node has, but must not create a volume that is elsewhere.
 TaskForNode with_volume_homes(TaskForNode item, const ClusterPtr& cluster) {
   const ServiceSpec& spec = item.spec->spec();
-  if (!cluster || cluster->volumes().empty() || service::has_disposable_volumes(spec)) return item;
-  for (const service::LocalVolume& volume : service::local_volumes(spec, item.task->slot())) {
-    AssignedVolumeHome here;
-    here.set_index(volume_homes::index_on_node(*cluster, volume.name, item.task->node_id()));
+  if (!cluster || cluster->volumes().empty() || spec.task().container().mounts().empty()) return item;
+  const bool is_disposable = service::has_disposable_volumes(spec);
+  const bool waits = !is_disposable && settings::is_on(cluster->spec(), settings::kVolumesWait);
+  for (const service::LocalVolume& volume : service::plain_volumes(spec, item.task->slot())) {
     const VolumeHome* own = volume_homes::find(*cluster, {volume.name, spec.name()});
-    if (here.index() == 0 && own != nullptr && !own->node_id().empty() && service::follows(spec, volume) &&
-        settings::is_on(cluster->spec(), settings::kVolumesWait))
-      here.set_index(1);
-    here.set_volume(volume.name);
-    if (here.index() != 0) item.volume_homes.push_back(std::move(here));
+    const bool follows = !service::is_global(spec) && service::follows(spec, volume);
+    AssignedVolumeHome told;
+    told.set_volume(volume.name);
+    std::string elsewhere;
+    for (const VolumeHome* home : volume_homes::of_volume(*cluster, volume.name)) {
+      if (home->node_id().empty() || (is_disposable && home == own)) continue;
+      if (home->node_id() == item.task->node_id()) told.set_index(std::max(told.index(), home->index()));
+      elsewhere = home->hostname();
+    }
+    if (told.index() == 0 && waits && follows && own != nullptr && !own->node_id().empty()) told.set_index(1);
+    if (told.index() == 0 && waits && !follows && own == nullptr) told.set_elsewhere(elsewhere);
+    if (told.index() != 0 || !told.elsewhere().empty()) item.volume_homes.push_back(std::move(told));
   }
   return item;
 }

@@ -250,9 +250,12 @@ void CommandRouter::release_volume(const Submit& submit) {
   const std::string& node_id = submit.command->release_volume().node_id();
   const NodePtr to = admission_.nodes()->find(node_id);
   if (!node_id.empty() && !to) return refuse(submit, {Errc::not_found, "node " + node_id + " not found"});
+  const bool service_exists = std::ranges::any_of(admission_.services(), [&](const auto& entry) {
+    return entry.second->spec().name() == submit.command->release_volume().service();
+  });
   ask<Cluster>(submit, admission_.cluster()->id(), Aggregate::cluster,
-               [kept = submit.command, to](const Cluster& current, const DecideContext&) {
-                 return volume_homes::decide(current, kept->release_volume(), to.get());
+               [kept = submit.command, to, service_exists](const Cluster& current, const DecideContext&) {
+                 return volume_homes::decide(current, kept->release_volume(), to.get(), service_exists);
                });
 }
 

@@ -334,7 +334,7 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
   plan::VolumeDirector& director = state.copied_volumes->director();
   on_cluster(self, args.seed->cluster);
   for (const Object& object : args.seed->objects)
-    if (const auto volume = object.as<ClusterVolume>()) director.volume_is(volume, false, args.world->clock->now().ns);
+    if (const auto volume = object.as<ClusterVolume>()) state.copied_volumes->set_volume(volume, false);
   for (const NodePtr& node : args.seed->nodes) {
     state.placer.upsert_node(node);
     state.volumes.node_is(node->id(), node.get());
@@ -342,7 +342,7 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
   }
   for (const ServicePtr& service : args.seed->services) {
     state.volumes.service_is(service, false);
-    director.service_is(service, false);
+    state.copied_volumes->set_service(service, false);
   }
   for (const auto& [task, spec] : args.seed->tasks) {
     state.volumes.task_is(task, spec, false, true);
@@ -366,9 +366,25 @@ void tell_director(SchedulerSelf self, const Tell& tell) {
 }
 
 void on_volume(SchedulerSelf self, const StateChanged<ClusterVolume>& changed) {
-  const std::int64_t now_ns = self->state.args.world->clock->now().ns;
-  tell_director(self, [&](plan::VolumeDirector& it) { it.volume_is(changed.state, changed.removed, now_ns); });
+  tell_director(self, [&](auto&) { self->state.copied_volumes->set_volume(changed.state, changed.removed); });
   log_homes(self);
+}
+
+// A pool that the log does not know delays the creation of a volume, but is no work for the director.
+void on_volumes_reported(SchedulerSelf self, const VolumesReported& said) {
+  SchedulerState& state = self->state;
+  if (said.reports->has_holdings()) {
+    state.copied_volumes->places().on_holdings(said.node_id, said.reports->holdings());
+    for (const VolumePlace& place : said.reports->holdings().owned())
+      if (state.args.may_be_restored) state.volumes.recover({place.volume(), place.service()}, said.node_id);
+    log_homes(self);
+  }
+  const auto is_unknown = [&](const VolumeReport& report) {
+    return state.copied_volumes->director().facts().volume(report.name()) == nullptr;
+  };
+  if (std::ranges::any_of(said.reports->volumes(), is_unknown)) queue_again(self);
+  const std::int64_t now_ns = state.args.world->clock->now().ns;
+  tell_director(self, [&](plan::VolumeDirector& it) { it.reported(said.node_id, *said.reports, now_ns); });
 }
 
 void on_session_begun(SchedulerSelf self, const NodeKeepsVolumes& node) {
@@ -402,7 +418,7 @@ SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs&
         self->state.copied_volumes->go_on();
       },
       [self](const StateChanged<Service>& changed) {
-        tell_director(self, [&](plan::VolumeDirector& it) { it.service_is(changed.state, changed.removed); });
+        tell_director(self, [&](auto&) { self->state.copied_volumes->set_service(changed.state, changed.removed); });
         queue_order(self);  // others may wait for its update, or for its removal
         if (!self->state.volumes.service_is(changed.state, changed.removed)) return;
         log_homes(self);
@@ -411,10 +427,7 @@ SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs&
       [self](HomesLogged logged) { on_homes_logged(self, logged); },
       [self](const StateChanged<ClusterVolume>& changed) { on_volume(self, changed); },
       [self](const NodeKeepsVolumes& node) { on_session_begun(self, node); },
-      [self](const VolumesReported& said) {
-        const std::int64_t now_ns = self->state.args.world->clock->now().ns;
-        tell_director(self, [&](plan::VolumeDirector& it) { it.reported(said.node_id, *said.reports, now_ns); });
-      },
+      [self](const VolumesReported& said) { on_volumes_reported(self, said); },
       [self](const Submit& submit) { self->state.copied_volumes->submit(submit); },
       [self](const VolumeStep& step) {
         step.act();

@@ -39,6 +39,7 @@ struct SchedulerArgs {
   NetworksActor networks;  // assigns tasks that need addresses
   std::string node_id;
   LeadershipActor leadership;
+  bool may_be_restored = false;  // the log was restored or forced, so nodes may know more than it does
 };
 
 SchedulerActor spawn_scheduler(caf::local_actor& parent, SchedulerArgs args);

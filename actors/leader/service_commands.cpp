@@ -1,5 +1,6 @@
 #include "actors/leader/service_commands.h"
 
+#include <algorithm>
 #include <caf/send.hpp>
 #include <utility>
 
@@ -10,6 +11,7 @@
 #include "events/domain/kept_contents.h"
 #include "events/domain/service.h"
 #include "events/domain/update_warnings.h"
+#include "events/domain/volume_homes.h"
 
 namespace skein {
 namespace {
@@ -29,6 +31,15 @@ Reply with_warnings(Reply reply, std::vector<std::string> warnings) {
 Result<Decision> followed_by(Result<Decision> decision, const std::vector<Event>& events) {
   if (decision && !decision->empty()) decision->events.insert(decision->events.end(), events.begin(), events.end());
   return decision;
+}
+
+Result<void> check_owned_volumes(const Admission& admission, const std::string& service_id, const ServiceSpec& wanted) {
+  if (!admission.cluster()) return {};
+  const auto is_mounted = [&](const VolumeHome& home) {
+    const NodePtr node = admission.nodes()->find(home.node_id());
+    return node && std::ranges::contains(node->description().mounted_volumes(), home.volume());
+  };
+  return volume_homes::check_one_user(*admission.cluster(), admission.service(service_id).get(), wanted, is_mounted);
 }
 
 }  // namespace
@@ -153,6 +164,7 @@ void ServiceCommands::begin_creation(Submit submit) {
   Result<void> admitted = admission_.check_references(*spec);
   if (admitted) admitted = admission_.check_replicas({}, *spec);
   if (admitted) admitted = admission_.claim_name(command, Aggregate::service, spec->name());
+  if (admitted) admitted = check_owned_volumes(admission_, {}, *spec);
   if (admitted) admitted = admission_.check_routes({}, *spec, *parts_.world);
   if (!admitted) return submit.reply(refused(command, admitted.refusal()));
   submit.reply = with_warnings(std::move(submit.reply), service::warnings_of_creation(*spec));
@@ -244,6 +256,7 @@ void ServiceCommands::begin_roll_back(const RollBack& request, const std::string
 void ServiceCommands::set_spec(const NextSpec& next) {
   const auto refuse = [&next](const Refusal& why) { next.reply(refused(next.origin.command_id(), why)); };
   if (Result<void> ok = admission_.check_references(*next.spec); !ok) return refuse(ok.refusal());
+  if (Result<void> ok = check_owned_volumes(admission_, next.service_id, *next.spec); !ok) return refuse(ok.refusal());
   if (Result<void> ok = admission_.check_routes(next.service_id, *next.spec, *parts_.world); !ok)
     return refuse(ok.refusal());
   const ServiceActor actor = parts_.service_actor(next.service_id);

@@ -19,6 +19,7 @@ namespace {
 constexpr std::chrono::milliseconds kVolumeChangesGather{2};
 constexpr std::chrono::milliseconds kReadStackAgain{100};
 constexpr std::chrono::seconds kReadBackupSecretAgain{5};
+constexpr std::chrono::hours kLookAtOldCopies{1};
 constexpr std::int64_t kVolumeTimerMax_ns = 60 * kSecondNs;  // the wall clock may be set meanwhile
 constexpr int kVolumeCommandTriesMax = 20;
 constexpr const char* kVolumeMovedOn = "the volume keeps changing; try again";
@@ -57,17 +58,30 @@ Reply VolumeCoordinator::on_own_thread(std::function<void(const Outcome&)> act) 
 }
 
 void VolumeCoordinator::go_on() {
-  if (!director_.has_work() || std::exchange(is_queued_, true)) return;
+  if ((!director_.has_work() && !places_.has_work()) || std::exchange(is_queued_, true)) return;
   parts_.after(kVolumeChangesGather, {[this] {
                  is_queued_ = false;
-                 carry_out();
+                 publish(places_.plan());
+                 watch_old_copies();
+                 if (director_.has_work()) carry_out();
                }});
 }
 
 void VolumeCoordinator::cluster_is(const ClusterPtr& cluster) {
   director_.cluster_is(cluster);
+  places_.on_cluster();
   const bool needs_secret = settings::is_on(cluster->spec(), settings::kBackupSecret) || cluster->has_backup();
   if (needs_secret) read_secret();
+}
+
+void VolumeCoordinator::set_service(const ServicePtr& service, bool removed) {
+  director_.service_is(service, removed);
+  places_.on_service(service, removed);
+}
+
+void VolumeCoordinator::set_volume(const plan::ClusterVolumePtr& volume, bool removed) {
+  director_.volume_is(volume, removed, now_ns());
+  places_.on_volume(volume->spec().name());
 }
 
 void VolumeCoordinator::hear(const NodeKeepsVolumes& node) {
@@ -155,6 +169,24 @@ void VolumeCoordinator::read_secret() {
                }});
 }
 
+void VolumeCoordinator::publish(std::vector<plan::VolumePlacePublisher::Message> messages) {
+  for (auto& [places, nodes] : messages) {
+    auto message = std::make_shared<wire::ToAgent>();
+    *message->mutable_volume_orders()->mutable_places() = std::move(places);
+    for (const std::string& node_id : nodes)
+      if (const ToAgentSink& agent = agents_[node_id]) agent->put(message);
+  }
+}
+
+void VolumeCoordinator::watch_old_copies() {
+  if (!places_.has_old_copies() || std::exchange(watches_old_copies_, true)) return;
+  parts_.after(kLookAtOldCopies, {[this] {
+                 watches_old_copies_ = false;
+                 publish(places_.plan_expiry(now_ns()));
+                 watch_old_copies();
+               }});
+}
+
 void VolumeCoordinator::carry_out() {
   plan::VolumePlan plan = director_.plan(now_ns());
   for (const plan::VolumeStop& each : plan.stops) stop(each);
@@ -195,6 +227,8 @@ void VolumeCoordinator::submit(const Submit& submit, int tries) {
   if (submit.command->has_read_volume_status()) {
     Outcome outcome = accepted(submit.command->id(), 0, {});
     *outcome.mutable_volume_status() = plan::status_of_volumes(facts, now_ns());
+    for (OldVolumeCopy& copy : places_.old_copies())
+      *outcome.mutable_volume_status()->add_old_copies() = std::move(copy);
     return submit.reply(outcome);
   }
   Result<plan::VolumeCommandEvents> decided = plan::decide_volume_command(facts, *submit.command, now_ns());

@@ -11,6 +11,7 @@
 
 #include "actors/base/scheduler_messages.h"
 #include "actors/plan/volume/director.h"
+#include "actors/plan/volume/place_publisher.h"
 
 namespace skein {
 
@@ -30,9 +31,12 @@ class VolumeCoordinator {
 
   // Call go_on() after telling it anything.
   plan::VolumeDirector& director() { return director_; }
+  plan::VolumePlacePublisher& places() { return places_; }
   void go_on();
 
   void cluster_is(const ClusterPtr& cluster);
+  void set_service(const ServicePtr& service, bool removed);
+  void set_volume(const plan::ClusterVolumePtr& volume, bool removed);
   void hear(const NodeKeepsVolumes& node);
   void submit(const Submit& submit, int tries = 0);
   void stop(const plan::VolumeStop& stop) const;
@@ -41,6 +45,8 @@ class VolumeCoordinator {
   std::int64_t now_ns() const { return parts_.world->clock->now().ns; }
   Reply on_own_thread(std::function<void(const Outcome&)> act) const;
   void carry_out();
+  void publish(std::vector<plan::VolumePlacePublisher::Message> messages);
+  void watch_old_copies();
   void ask(const plan::VolumeProposal& proposal, Origin origin, const Reply& reply) const;
   void create(const plan::VolumeCreation& creation);
   void read_stack(const plan::StackToRead& wanted);
@@ -48,6 +54,7 @@ class VolumeCoordinator {
 
   const VolumeCoordinatorParts parts_;
   plan::VolumeDirector director_;
+  plan::VolumePlacePublisher places_{director_.facts()};
   std::unique_ptr<Rng> rng_;
   std::map<std::string, ToAgentSink> agents_;  // by node
   std::set<std::string> reading_;              // volumes whose stacks are being read
@@ -55,6 +62,7 @@ class VolumeCoordinator {
   std::int64_t timer_at_ns_ = 0;  // 0: none is armed
   std::string secret_seen_;       // its digest, or why it cannot be read
   bool watches_secret_ = false;
+  bool watches_old_copies_ = false;
 };
 
 }  // namespace skein

@@ -4,6 +4,10 @@
 #include <tuple>
 #include <utility>
 
+#include "events/domain/settings.h"
+#include "events/domain/spec/owned_volumes.h"
+#include "events/domain/spec/skein_labels.h"
+
 namespace skein::volume_homes {
 namespace {
 
@@ -51,7 +55,6 @@ void move_home(const Cluster& state, const VolumeHome* from, const VolumeHome& t
 }
 
 Result<void> check_new_home(const Cluster& state, const VolumeHome& home) {
-  constexpr std::size_t kNameMax = 255;
   if (home.volume().empty() || home.volume().size() > kNameMax || home.service().size() > kNameMax)
     return Refusal{Errc::invalid, "names of volumes and services have 1 to 255 characters"};
   if (state.volumes_size() < kHomesMax) return {};
@@ -124,14 +127,16 @@ Decision record_old_copy(const Cluster& state, const VolumeMove& move) {
   return decision;
 }
 
-Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, const Node* to) {
+Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, const Node* to, bool service_exists) {
   std::vector<const VolumeHome*> homes = of_volume(state, command.volume());
+  const auto other = std::ranges::max_element(
+      homes, {}, [](const VolumeHome* home) { return home->node_id().empty() ? 0 : home->index(); });
+  VolumeHome unused = other == homes.end() || to != nullptr ? VolumeHome{} : **other;  // by this service, so far
   if (!command.service().empty())
     std::erase_if(homes, [&](const VolumeHome* home) { return home->service() != command.service(); });
-  VolumeHome unused;  // by this service, so far
   unused.set_volume(command.volume());
   unused.set_service(command.service());
-  if (homes.empty() && to != nullptr && !command.service().empty()) {
+  if (homes.empty() && (to != nullptr ? !command.service().empty() : service_exists && !unused.node_id().empty())) {
     if (auto room = check_new_home(state, unused); !room) return room.refusal();
     homes.push_back(&unused);
   }
@@ -152,6 +157,28 @@ Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, cons
   return decision;
 }
 
+// A service that had several replicas before it was scaled to 0 may have them again.
+Result<void> check_one_user(const Cluster& state, const Service* present, const ServiceSpec& wanted,
+                            const std::function<bool(const VolumeHome&)>& is_mounted) {
+  if (state.volumes().empty() || service::has_disposable_volumes(wanted)) return {};
+  if (!settings::is_on(state.spec(), settings::kVolumesWait)) return {};
+  const Service& before = present == nullptr ? Service::default_instance() : *present;
+  const bool is_stopped = before.spec().has_replicated() && before.spec().replicated().replicas() == 0;
+  for (const Mount& mount : wanted.task().container().mounts()) {
+    const std::string name = service::volume_name(mount.source(), wanted.name(), 0);
+    const VolumeHome* home = find(state, {name, wanted.name()});
+    if (home == nullptr || home->node_id().empty() || !service::has_on_each_node(wanted, name) || is_mounted(*home) ||
+        service::has_on_each_node(is_stopped ? before.previous_spec() : before.spec(), name))
+      continue;
+    return Refusal{Errc::conflict,
+                   "service " + wanted.name() + " owns volume " + name + " on " + home->hostname() +
+                       ", and further tasks would get an empty one or write to it at the same time; to give this "
+                       "data up: skein volume release --service " +
+                       wanted.name() + " " + name};
+  }
+  return {};
+}
+
 bool is_about_volume(const Event& event) {
   return event.has_volume_placed() || event.has_volume_left_behind() || event.has_volume_forgotten();
 }
@@ -160,11 +187,13 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
   if (event.has_volume_placed()) {
     VolumeHome& home = home_of(state, event.volume_placed());
     describe(home, event.volume_placed());
+    home.clear_restore();
     home.set_index(head.index);
   } else if (event.has_volume_left_behind()) {
     VolumeHome& home = home_of(state, event.volume_left_behind());
     home.clear_node_id();
     home.clear_hostname();
+    home.clear_restore();
     home.set_left_on(event.volume_left_behind().hostname());
     home.set_index(head.index);
   } else {

@@ -8,6 +8,7 @@
 #pragma once
 #include <compare>
 #include <cstdint>
+#include <functional>
 #include <set>
 #include <string>
 #include <vector>
@@ -18,6 +19,7 @@
 namespace skein::volume_homes {
 
 inline constexpr int kHomesMax = 10'000;
+inline constexpr std::size_t kNameMax = 255;  // of volumes and services
 
 struct Key {
   std::string volume, service;
@@ -35,9 +37,15 @@ std::uint64_t index_on_node(const Cluster& state, const std::string& volume, con
 Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const std::set<Key>& forget);
 // Logs that the source of a completed move has kept its data. The homes stay on the receiver.
 Decision record_old_copy(const Cluster& state, const VolumeMove& move);
-// `to`: the node of command.node_id, or nullptr. Refused: no slot owns it, unless the command names service and node;
-// several do, on different nodes.
-Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, const Node* to);
+// `to`: the node of command.node_id, or nullptr. Refused: several slots own it, on different nodes; none does, unless
+// the command names service and node. A service that exists may also give up the data of another, which keeps it.
+Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, const Node* to,
+                        bool service_exists = false);
+
+// Refused: with `wanted`, several tasks would begin to mount a volume that the service owns. `present` is nullptr for a
+// new service. `is_mounted`: the node of the home has the volume with mount options, so its data is not there.
+Result<void> check_one_user(const Cluster& state, const Service* present, const ServiceSpec& wanted,
+                            const std::function<bool(const VolumeHome&)>& is_mounted);
 
 bool is_about_volume(const Event& event);
 void evolve(Cluster& state, const Event& event, const RecordHead& head);

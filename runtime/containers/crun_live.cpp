@@ -43,6 +43,7 @@ class ViewUser {
     if (is_other_driver(mount.volume_driver())) return volumes_.mount_by_driver(mount, id_);
     Mount local = mount;
     local.set_volume_driver(kLocalVolumeDriver);
+    if (auto here = volumes_.check_place(local); !here) return here.refusal();
     const auto volume = volumes_.ensure(local);
     if (!volume) return volume.refusal();
     return volume->mountpoint;

@@ -107,6 +107,8 @@ OWN_PATHS: Dict[str, Dict[str, str]] = {
                                                   "check_no_mounts": VOLUME_FOLDER, "is_without_mounts": WALK},
     "runtime/containers/files/volume_disks.cpp": {
         "note_volume_disks forget_volume_disks lacks_volume_disk": "notes in a folder that only the daemon writes"},
+    "runtime/containers/files/known_volumes.cpp": {"save places_of": "files that the daemon names"},
+    "runtime/containers/files/volumes_guard.cpp": {"set_home_name home_name": VOLUME_FOLDER},
     "runtime/containers/files/volume_file.cpp": {"write_volume_file read_volume_file": VOLUME_FOLDER},
     "runtime/containers/files/volumes.cpp": {
         "make read_volume list copy_up remove_unused give_name finish_removals delete_removed": VOLUME_FOLDER,

@@ -27,6 +27,7 @@ MUTEXES: Table = {
     "runtime/attempts/attempts.h": (1, "work on any thread writes markers and takes turns"),
     "runtime/containers/container_table.h": (1, "the executor writes, and requests read"),
     "runtime/containers/exec_table.h": (1, "requests and the event loop change the processes"),
+    "runtime/containers/files/known_volumes.h": (1, "the leader changes the places that requests read"),
     "runtime/containers/files/volumes.h": (1, "requests and the executor change the volumes"),
     "runtime/containers/networks/node_networks.h": (1, "the networks and their file"),
     "runtime/containers/processes/health_checks.h": (1, "a check's end, its time limit and its start meet"),

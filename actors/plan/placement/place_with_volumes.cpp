@@ -141,9 +141,11 @@ class VolumePlacement {
 
   bool hold_back(const VolumeHome& home, const Obstacle& obstacle) {
     std::string reason = fmt::format("volume {} is on {}, {}", home.volume(), home.hostname(), obstacle.why);
+    const std::string& service = waiting_.spec->spec().name();
+    const std::string whose = home.service() == service ? "" : "--service " + service + " ";
     if (obstacle.kind != Obstacle::Kind::passing)
       reason += placer_.fits_anywhere(*waiting_.spec)
-                    ? "; to start without this data: skein volume release " + home.volume()
+                    ? "; to start without this data: skein volume release " + whose + home.volume()
                     : "; no other node can take the task";
     out_.held_back.push_back({waiting_.task->id(), std::move(reason)});
     return true;

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "actors/plan/placement/constraint.h"
+#include "events/domain/service.h"
 #include "events/domain/settings.h"
 
 namespace skein::plan {
@@ -30,9 +32,11 @@ void VolumeLedger::cluster_is(ClusterPtr cluster) {
 
 bool VolumeLedger::service_is(const ServicePtr& service, bool removed) {
   const auto keys = by_service_.find(service->spec().name());
-  if (removed || (keys == by_service_.end() && service::local_volumes(service->spec(), 1).empty()))
+  if (removed || (keys == by_service_.end() && service::local_volumes(service->spec(), 1).empty())) {
+    named_.erase(service->spec().name());
     return services_.erase(service->id()) > 0;
-  services_[service->id()] = service;
+  }
+  services_[service->id()] = named_[service->spec().name()] = service;
   if (keys != by_service_.end())
     for (const Key& key : keys->second) review(key);
   return true;
@@ -65,7 +69,8 @@ void VolumeLedger::node_is(const std::string& id, const Node* node) {
   if (const auto before = mounted_on_.extract(id))
     for (const std::string& volume : before.mapped())
       if (mounting_[volume].erase(id); mounting_[volume].empty()) mounting_.erase(volume);
-  if (node == nullptr) return;
+  if (node == nullptr) return void(node_ids_.erase(id));
+  node_ids_.insert(id);
   for (const std::string& volume : node->description().mounted_volumes()) {
     mounting_[volume].insert(id);
     mounted_on_[id].push_back(volume);
@@ -126,12 +131,26 @@ void VolumeLedger::see(const Key& key, const Task& task) {
   if (node == nullptr) return;
   const VolumeHome* logged = volume_homes::find(*cluster_, key);
   if (logged != nullptr && logged->node_id() == node->id()) return void(unlogged_.erase(key));
+  note_home(key, *node, task.revision());
+}
+
+void VolumeLedger::note_home(const Key& key, const Node& node, std::uint64_t index) {
   VolumeHome& home = unlogged_[key];
   home.set_volume(key.volume);
   home.set_service(key.service);
-  home.set_node_id(node->id());
-  home.set_hostname(node->description().hostname());
-  home.set_index(task.revision());
+  home.set_node_id(node.id());
+  home.set_hostname(node.description().hostname());
+  home.set_index(index);
+}
+
+// Workers are not trusted, so they cannot fill the list and displace other homes.
+void VolumeLedger::recover(const Key& key, const std::string& node_id) {
+  const Node* node = find_node_(node_id);
+  const bool has_room = cluster_->volumes_size() + std::ssize(unlogged_) < volume_homes::kHomesMax;
+  const auto is_name = [](const std::string& name) { return !name.empty() && name.size() <= volume_homes::kNameMax; };
+  if (node != nullptr && has_room && is_name(key.volume) && is_name(key.service) && find(key) == nullptr &&
+      !of_driver_.contains(key.volume))
+    note_home(key, *node, node->revision());
 }
 
 // A node that does not answer may have started its task.
@@ -144,8 +163,10 @@ void VolumeLedger::see_unanswered(const Key& key) {
   }
 }
 
-// Not the data that this service has given up.
-const VolumeHome* VolumeLedger::shared_home(const Key& key, const std::function<bool(const Node&)>& suitable) const {
+// Not the data that this service has given up. If no home is suitable, the task waits for one rather than getting an
+// empty volume. But two services that write, and can never be on one node, each have their own: `may_have_own`.
+const VolumeHome* VolumeLedger::shared_home(const Key& key, bool may_have_own,
+                                            const std::function<bool(const Node&)>& suitable) const {
   std::vector<const VolumeHome*> homes;
   for (auto at = unlogged_.lower_bound({key.volume, {}}); at != unlogged_.end() && at->first.volume == key.volume; ++at)
     homes.push_back(&at->second);
@@ -156,6 +177,20 @@ const VolumeHome* VolumeLedger::shared_home(const Key& key, const std::function<
   for (const VolumeHome* other : homes) {
     const Node* node = find_node_(other->node_id());
     if (node != nullptr && suitable(*node) && (own == nullptr || own->left_on() != other->hostname())) return other;
+  }
+  if (own != nullptr || homes.empty() || !waits()) return nullptr;
+  std::vector<const Node*> candidates;
+  for (const std::string& id : node_ids_)
+    if (const Node* node = may_have_own ? find_node_(id) : nullptr; node != nullptr && suitable(*node))
+      candidates.push_back(node);
+  for (const VolumeHome* other : homes) {
+    if (other->node_id().empty()) continue;
+    const auto owner = named_.find(other->service());
+    if (owner == named_.end()) return other;
+    if (service::has_on_each_node(owner->second->spec(), key.volume)) continue;
+    const Constraints constraints{owner->second->spec().task().placement()};
+    if (!may_have_own || std::ranges::any_of(candidates, [&](auto node) { return constraints.satisfied_by(*node); }))
+      return other;
   }
   return nullptr;
 }
@@ -171,7 +206,8 @@ std::vector<VolumeLedger::Followed> VolumeLedger::followed_by(const Task& task, 
       continue;
     see_unanswered(key);
     const VolumeHome* home = find(key);
-    if (home == nullptr || home->node_id().empty()) home = shared_home(key, suitable);
+    if (home == nullptr || home->node_id().empty())
+      home = shared_home(key, volume.writable && !service::is_job(spec.spec()), suitable);
     followed.push_back({std::move(volume), home == nullptr ? VolumeHome{} : *home});
   }
   return followed;

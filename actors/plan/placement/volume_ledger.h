@@ -36,10 +36,13 @@ class VolumeLedger {
   // A volume of the driver `skein` has this name, so it needs no home. `is_open`: it has adopted the data of that home.
   void driver_has(const std::string& volume, bool exists, bool is_open);
 
+  // A node has the data of this home by an earlier log. It is logged unless this log knows better.
+  void recover(const Key& key, const std::string& node_id);
+
   // A volume that a waiting task follows (owned_volumes.h).
   struct Followed {
     service::LocalVolume volume;
-    // Its own, or else that of another service with this volume if that node is suitable. No node: there is none.
+    // Its own, or else that of another service with this volume, if possible on a suitable node. No node: it has none.
     VolumeHome home;
   };
   std::vector<Followed> followed_by(const Task& task, const SpecVersion& spec,
@@ -75,12 +78,16 @@ class VolumeLedger {
   const Task* witness(const Users& users, bool has_home) const;
   void review(const Key& key);
   void see(const Key& key, const Task& task);
-  const VolumeHome* shared_home(const Key& key, const std::function<bool(const Node&)>& suitable) const;
+  const VolumeHome* shared_home(const Key& key, bool may_have_own,
+                                const std::function<bool(const Node&)>& suitable) const;
+  void note_home(const Key& key, const Node& node, std::uint64_t index);
   void make_room(Changes& changes) const;
 
   FindNode find_node_;
   ClusterPtr cluster_ = std::make_shared<const Cluster>();
-  IdMap<ServicePtr> services_;                                  // by id
+  IdMap<ServicePtr> services_;               // by id
+  std::map<std::string, ServicePtr> named_;  // the same, by name
+  std::set<std::string> node_ids_;
   std::map<Key, Users> users_;                                  // no entry is empty
   std::map<std::string, std::set<Key>> by_service_;             // the keys of users_, by the name of the service
   std::map<Key, VolumeHome> unlogged_;                          // index: the revision of the task that shows it

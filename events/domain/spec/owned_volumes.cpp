@@ -1,6 +1,7 @@
 #include "events/domain/spec/owned_volumes.h"
 
 #include <algorithm>
+#include <charconv>
 #include <optional>
 #include <string_view>
 
@@ -37,8 +38,11 @@ std::string volume_name(const std::string& name, const std::string& service, std
 }
 
 std::vector<LocalVolume> local_volumes(const ServiceSpec& spec, std::uint64_t slot) {
+  return is_global(spec) ? std::vector<LocalVolume>{} : plain_volumes(spec, slot);
+}
+
+std::vector<LocalVolume> plain_volumes(const ServiceSpec& spec, std::uint64_t slot) {
   std::vector<LocalVolume> volumes;
-  if (is_global(spec)) return volumes;
   for (const Mount& mount : spec.task().container().mounts())
     if (is_plain_local_volume(mount))
       volumes.push_back(
@@ -55,6 +59,34 @@ bool owns(const ServiceSpec& current, const LocalVolume& volume) { return volume
 bool owns_volumes(const ServiceSpec& spec) {
   if (!is_global(spec) && volume::names_driver(spec)) return true;
   return std::ranges::any_of(local_volumes(spec, 1), [&](const LocalVolume& volume) { return owns(spec, volume); });
+}
+
+bool has_on_each_node(const ServiceSpec& spec, const std::string& volume) {
+  if (has_disposable_volumes(spec)) return mounts_in_any_slot(spec, volume);
+  if (!is_global(spec) && spec.replicated().replicas() <= 1 && spec.replicated_job().total_completions() <= 1)
+    return false;
+  return std::ranges::any_of(spec.task().container().mounts(), [&](const Mount& mount) {
+    return is_plain_local_volume(mount) && !mentions(mount.source(), kSlotField) &&
+           volume_name(mount.source(), spec.name(), 0) == volume;
+  });
+}
+
+// The digits of the slot begin where the names of two slots differ.
+bool mounts_in_any_slot(const ServiceSpec& spec, const std::string& volume) {
+  return std::ranges::any_of(spec.task().container().mounts(), [&](const Mount& mount) {
+    if (!is_plain_local_volume(mount)) return false;
+    const auto name_in = [&](std::uint64_t slot) { return volume_name(mount.source(), spec.name(), slot); };
+    const std::string first = name_in(1);
+    const std::string second = name_in(2);
+    const auto at = static_cast<std::size_t>(std::ranges::mismatch(first, second).in1 - first.begin());
+    if (at == first.size()) return first == volume;
+    for (std::size_t end = at + 1; end <= volume.size(); ++end) {
+      std::uint64_t slot = 0;
+      if (std::from_chars(&volume[at], &volume[end], slot).ptr != &volume[end]) break;
+      if (name_in(slot) == volume) return true;
+    }
+    return false;
+  });
 }
 
 }  // namespace skein::service

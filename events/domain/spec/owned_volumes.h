@@ -21,7 +21,8 @@ struct LocalVolume {
   bool by_slot = false;
   bool writable = false;
 };
-std::vector<LocalVolume> local_volumes(const ServiceSpec& spec, std::uint64_t slot);
+std::vector<LocalVolume> plain_volumes(const ServiceSpec& spec, std::uint64_t slot);
+std::vector<LocalVolume> local_volumes(const ServiceSpec& spec, std::uint64_t slot);  // none for a global service
 bool is_plain_local_volume(const Mount& mount);
 std::string volume_name(const std::string& name, const std::string& service, std::uint64_t slot);  // as in LocalVolume
 
@@ -29,5 +30,9 @@ std::string volume_name(const std::string& name, const std::string& service, std
 bool follows(const ServiceSpec& current, const LocalVolume& volume);
 bool owns(const ServiceSpec& current, const LocalVolume& volume);  // follows it, and may write
 bool owns_volumes(const ServiceSpec& spec);                        // also those of the driver `skein`
+
+// `volume` is the name of a home. The first is true if it is disposable, or if several tasks mount that name.
+bool has_on_each_node(const ServiceSpec& spec, const std::string& volume);
+bool mounts_in_any_slot(const ServiceSpec& spec, const std::string& volume);  // also in one that was scaled away
 
 }  // namespace skein::service

@@ -52,7 +52,8 @@ Result<Response> list_volumes(const ApiContext& context, const Request& request)
   for (const Volume& volume : listing.volumes) {
     const bool is_pool = volume.driver == volume::kDriver;
     if (is_pool && of_cluster.contains(volume.name)) continue;
-    const bool fits = !filters->has("dangling") || (is_pool || users.contains(volume.name)) != *dangling;
+    const bool fits = !filters->has("dangling") ||
+                      (is_pool || users.contains(volume.name) || context.volumes.is_owned(volume.name)) != *dangling;
     if (fits && filters->matches("name", volume.name) && filters->labels("label", as_labels(volume.labels)))
       out.push_back(volume_to_json(volume));
   }
@@ -75,6 +76,15 @@ Result<Response> inspect_volume(const ApiContext& context, const Request& reques
 
 constexpr Unsupported kVolumeUnsupported[] = {
     {"ClusterVolumeSpec", "cluster volumes need the driver skein; CSI plugins are not available"}};
+
+// Whoever creates a volume by name means an empty one. But Compose creates all volumes that its containers mount.
+Result<void> check_creation_by_compose(const ApiContext& context, const Volume& wanted) {
+  if (!wanted.labels.contains("com.docker.compose.volume") || !wanted.options.empty()) return {};
+  Mount mount;
+  mount.set_source(wanted.name);
+  mount.set_volume_driver(wanted.driver);
+  return context.volumes.check_place(mount);
+}
 
 Result<Response> create_volume(const ApiContext& context, const Request& request) {
   auto body = body_json(request);
@@ -100,6 +110,7 @@ Result<Response> create_volume(const ApiContext& context, const Request& request
     if (wanted.driver.empty()) return show_cluster_volume(context, meant->id(), 201);
     return Refusal{Errc::conflict, "create " + wanted.name + ": a volume of that name exists with the driver skein"};
   }
+  if (auto meant = check_creation_by_compose(context, wanted); !meant) return meant.refusal();
   const auto volume = context.volumes.create(std::move(wanted));
   if (!volume) return volume.refusal();
   return json_response(volume_to_json(*volume), 201);
@@ -137,7 +148,7 @@ Result<Response> prune_volumes(const ApiContext& context, const Request& request
                         [](const Volume& each) { return !each.labels.contains(volume::kUnfinishedLabel); });
   for (const Volume& volume : volumes) {
     if (users.contains(volume.name) || marks_unfinished_volume(context, volume) || !(*all || volume.anonymous) ||
-        !filters->labels("label", as_labels(volume.labels)))
+        !filters->labels("label", as_labels(volume.labels)) || context.volumes.is_owned(volume.name))
       continue;
     if (!permit_of(request).ask_to_prune("volume rm", object_of(volume))) continue;
     const std::uint64_t bytes = context.volumes.size_bytes(volume.name);

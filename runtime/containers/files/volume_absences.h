@@ -25,6 +25,7 @@ namespace skein {
 struct VolumeOnNode {
   std::string name, node_id;
   std::uint64_t index = 0;
+  std::string elsewhere = {};  // the host name of another node that has the data; empty: this one has
 };
 
 class VolumeAbsences {

@@ -16,6 +16,7 @@
 #include "events/base/files.h"
 #include "runtime/containers/drivers/driver_volumes.h"
 #include "runtime/containers/files/disk_use.h"
+#include "runtime/containers/files/known_volumes.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/files/volume_disks.h"
 #include "runtime/containers/files/volume_file.h"
@@ -36,13 +37,6 @@ constexpr const char* kPlaceholderMarker = "/placeholder";  // likewise; the vol
 
 // A failure is ignored, so that a volume can leave a full disk. mknod follows no link that another node has sent.
 void mark_as_kept(const std::string& folder) { (void)::mknod((folder + kKeptMarker).c_str(), S_IFREG | S_IRUSR, 0); }
-
-bool is_word(char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
-
-bool is_name(const std::string& name) {
-  const auto allowed = [](char c) { return is_word(c) || c == '_' || c == '.' || c == '-'; };
-  return name.size() >= 2 && is_word(name.front()) && std::all_of(name.begin(), name.end(), allowed);
-}
 
 NodeResource volume_resource(const std::string& name) { return {NodeResource::Kind::volume, name}; }
 
@@ -89,7 +83,7 @@ enum class OptionsAre : unsigned char { optional, needed };
 
 // Does not ask the server of a mounted volume, which may not answer.
 Result<Volume> read_volume(const std::string& name, const std::string& dir, OptionsAre options) {
-  if (!is_name(name)) return no_such_volume(name);
+  if (!is_volume_name(name)) return no_such_volume(name);
   struct statx info = {};
   const std::string data = dir + "/_data";
   if (::statx(AT_FDCWD, data.c_str(), AT_STATX_DONT_SYNC, STATX_MTIME, &info) != 0) {
@@ -105,14 +99,15 @@ Result<Volume> read_volume(const std::string& name, const std::string& dir, Opti
   return volume;
 }
 
-Refusal missing_disk(const std::string& name) {
-  return {Errc::failed_precondition,
-          fmt::format("volume {0} was on a disk that is not mounted; mount it, or, to use the files that are "
-                      "there without it, type on this node: docker volume create {0}",
-                      name)};
-}
-
 }  // namespace
+
+bool is_volume_name(const std::string& name) {
+  const auto is_word = [](char c) {
+    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+  };
+  const auto allowed = [&](char c) { return is_word(c) || c == '_' || c == '.' || c == '-'; };
+  return name.size() >= 2 && is_word(name.front()) && std::all_of(name.begin(), name.end(), allowed);
+}
 
 bool has_other_driver(const std::vector<Mount>& mounts) {
   return std::ranges::any_of(mounts, [](const Mount& mount) {
@@ -123,6 +118,8 @@ bool has_other_driver(const std::vector<Mount>& mounts) {
 Volumes::Volumes(std::string root, ClaimRegistry& claims, PluginFolders plugins)
     : root_{std::move(root)},
       claims_{claims},
+      known_{std::make_unique<KnownVolumes>(root_ + ".places",
+                                            [this](const std::string& name) { return absences_.was_present(name); })},
       others_{std::make_unique<DriverVolumes>(
           root_ + "/.drivers", std::move(plugins), claims, [this](const Volume& volume, DriverVolumes::Change change) {
             using Change = DriverVolumes::Change;
@@ -142,7 +139,7 @@ VolumeDrivers& Volumes::drivers() const { return others_->drivers(); }
 
 void Volumes::note_mount(const Volume& volume, bool exists) {
   const bool is_elsewhere = is_other_driver(volume.driver)
-                                ? volume.is_global && !volume.anonymous && is_name(volume.name)
+                                ? volume.is_global && !volume.anonymous && is_volume_name(volume.name)
                                 : !volume.options.empty();
   const MutexLock lock{mutex_};
   if (exists && is_elsewhere)
@@ -167,14 +164,22 @@ std::vector<std::string> Volumes::names_of_mounts() const {
 
 void Volumes::on_change(OnChange told) { on_change_.set(std::move(told)); }
 
+void Volumes::on_name_change(std::function<void(const std::string&)> told) { on_name_change_.set(std::move(told)); }
+
+void Volumes::notify(const Volume& volume, bool made) const {
+  on_change_(volume, made);
+  on_name_change_(volume.name);
+}
+
 // The first look needs no lock, which a mount of that volume may hold for long.
 Result<Volume> Volumes::create(Volume wanted) {
   if (auto there = find_local(wanted.name); there && !there->options.empty() && !is_other_driver(wanted.driver))
     return there;
   const ResourceLock lock = claims_.lock(volume_resource(wanted.name));
   Result<Volume> volume = find_or_make(std::move(wanted));
-  if (volume && is_name(volume->name)) {
+  if (volume && is_volume_name(volume->name)) {
     absences_.forget(volume->name);
+    known_->accept_older_data(volume->name);
     ::unlink((dir(volume->name) + kPlaceholderMarker).c_str());
     forget_volume_disks(root_, volume->name);
     if (!is_other_driver(volume->driver)) note_presence(*volume);
@@ -199,7 +204,7 @@ Result<Volume> Volumes::find_or_make(Volume wanted) {
 }
 
 Result<Volume> Volumes::make(const Volume& wanted) {
-  if (!is_name(wanted.name)) return bad_name(wanted.name);
+  if (!is_volume_name(wanted.name)) return bad_name(wanted.name);
   if (auto fine = check_options(wanted); !fine) return fine.refusal();
   std::error_code error;
   const std::string folder = dir(wanted.name);
@@ -217,7 +222,7 @@ Result<Volume> Volumes::make(const Volume& wanted) {
   if (!volume) return volume;
   note_mount(*volume, true);
   note_presence(*volume);
-  on_change_(*volume, true);
+  notify(*volume, true);
   return volume;
 }
 
@@ -274,31 +279,8 @@ std::uint64_t Volumes::size_bytes(const std::string& name) const {
   return is_mounted(name) ? 0 : file_bytes_below(dir(name) + "/_data");
 }
 
-Result<void> Volumes::check_home(const VolumeOnNode& home) const {
-  if (!is_name(home.name)) return {};
-  const Result<Volume> volume = find(home.name);  // the record of a built-in one can outlast the cluster's volume
-  const bool exists = volume && volume->driver != kBuiltInVolumeDriver && !is_placeholder(home.name);
-  if (!exists || !lacks_volume_disk(root_, home.name)) return absences_.check(home, exists);
-  return missing_disk(home.name);
-}
-
-Result<void> Volumes::check_present(const std::string& name) const {
-  const Result<Volume> volume = find(name);
-  if (volume && (is_placeholder(name) || !lacks_volume_disk(root_, name))) return {};
-  if (volume) return missing_disk(name);
-  return Refusal{Errc::failed_precondition,
-                 fmt::format("get {0}: no such volume; put its folder back, or, to start with an empty one, type: "
-                             "docker volume create {0}",
-                             name)};
-}
-
 bool Volumes::is_placeholder(const std::string& name) const {
   return ::access((dir(name) + kPlaceholderMarker).c_str(), F_OK) == 0;
-}
-
-bool Volumes::is_lost(const std::string& name) const {
-  return is_name(name) && absences_.was_present(name) &&
-         (!find(name) || is_placeholder(name) || lacks_volume_disk(root_, name));
 }
 
 Result<Volume> Volumes::ensure(const Mount& mount, bool anonymous) {
@@ -313,6 +295,7 @@ Result<Volume> Volumes::ensure(const Mount& mount, bool anonymous) {
   if (auto mounted = mount_if_needed(*volume); !mounted) return mounted.refusal();
   note_presence(*volume);
   ::unlink((dir(volume->name) + kKeptMarker).c_str());
+  if (!anonymous) ::utimensat(AT_FDCWD, dir(volume->name).c_str(), nullptr, 0);  // old copies expire by this time
   return volume;
 }
 
@@ -364,7 +347,7 @@ Result<void> Volumes::mount_if_needed(const Volume& volume) {
 }
 
 void Volumes::unmount(const std::string& name) const {
-  if (is_name(name)) unmount_own_volume(dir(name));
+  if (is_volume_name(name)) unmount_own_volume(dir(name));
 }
 
 void Volumes::use(const std::string& name, const std::string& container) {
@@ -373,7 +356,7 @@ void Volumes::use(const std::string& name, const std::string& container) {
 
 void Volumes::unmount_unused(const std::vector<NodeResource>& released) {
   for (const NodeResource& each : released) {
-    if (each.kind != NodeResource::Kind::volume || !is_name(each.name) || !is_mounted(each.name)) continue;
+    if (each.kind != NodeResource::Kind::volume || !is_volume_name(each.name) || !is_mounted(each.name)) continue;
     if (const ResourceLock lock = claims_.lock_unused(each); lock.held) unmount(each.name);
   }
 }
@@ -412,7 +395,7 @@ Result<void> Volumes::remove_unused(const std::string& name, bool force, bool is
   std::error_code error;
   {
     const ResourceLock lock = claims_.lock_unused(volume_resource(name));
-    const bool is_local = is_name(name) && fs::exists(dir(name), error);
+    const bool is_local = is_volume_name(name) && fs::exists(dir(name), error);
     if (!is_local && lock.held) {
       const Result<void> other = others_->remove(name, force);
       if (other) return {};
@@ -423,8 +406,9 @@ Result<void> Volumes::remove_unused(const std::string& name, bool force, bool is
     if (!lock.held)
       return Refusal{Errc::conflict,
                      fmt::format("remove {}: volume is in use - [{}]", name, fmt::join(lock.users, ", "))};
-    if (is_prune && fs::exists(dir(name) + kKeptMarker, error))
+    if (is_prune && (is_owned(name) || fs::exists(dir(name) + kKeptMarker, error)))
       return Refusal{Errc::conflict, "remove " + name + ": volume is kept for a task"};
+    if (auto allowed = check_removal(name); !allowed) return allowed;
     unmount(name);
     if (const Result<void> own = check_no_mounts(dir(name)); !own) return failed_on("remove", name, own.refusal());
     if (!is_placeholder(name)) {
@@ -436,7 +420,7 @@ Result<void> Volumes::remove_unused(const std::string& name, bool force, bool is
     if (error) return Refusal{Errc::fault, "remove " + name + ": " + error.message()};
     (void)flush_folder_of(dir(name));  // a full disk must not prevent the removal
     const Volume volume{.name = name, .options = {}};
-    on_change_(volume, false);
+    notify(volume, false);
     note_mount(volume, false);
   }
   const Result<void> deleted = delete_removed(removed);
@@ -444,16 +428,17 @@ Result<void> Volumes::remove_unused(const std::string& name, bool force, bool is
 }
 
 Result<void> Volumes::give_name(const std::string& folder, const std::string& name) {
-  if (!is_name(name)) return bad_name(name);
+  if (!is_volume_name(name)) return bad_name(name);
   if (find(name)) return Refusal{Errc::already_exists, "a volume named " + name + " exists"};
   const UniqueFd root{::open(root_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!root || ::rename(folder.c_str(), dir(name).c_str()) != 0 || ::fsync(root.get()) != 0)
     return Refusal{Errc::fault, "cannot rename " + folder + " to " + name + ": " + std::strerror(errno)};
   absences_.forget(name);
+  known_->accept_older_data(name);
   forget_volume_disks(root_, name);
   if (const Result<Volume> volume = find_local(name)) {
     note_presence(*volume);
-    on_change_(*volume, true);
+    notify(*volume, true);
   }
   return {};
 }
@@ -479,9 +464,10 @@ Result<void> Volumes::rename(const std::string& name, const std::string& new_nam
     if (auto allowed = may((name < new_name ? first : second).users); !allowed) return allowed;
   if (auto named = give_name(dir(name), new_name); !named) return named;
   ::unlink((dir(new_name) + kKeptMarker).c_str());
+  set_home_name(new_name, new_name);
   absences_.note_removal(name);
   forget_volume_disks(root_, name);
-  on_change_(*volume, false);
+  notify(*volume, false);
   return {};
 }
 

@@ -6,7 +6,8 @@
 // volumes of the others are passed on to DriverVolumes, which keeps its files in <root>/.drivers.
 // Invariants: a volume is filled by one thread only, and only while it is empty (moby: copy-up). A volume that has a
 // user is neither unmounted nor removed. Users and locks are those of the ClaimRegistry, so a mount that hangs delays
-// only the users of that volume.
+// only the users of that volume. A volume that the log knows is neither created empty for a container, nor pruned, nor
+// removed while its service exists (volumes_guard.cpp).
 // Threads: any at once. Errors: Docker's texts: "get x: no such volume", "create x: ...". Source: moby volume/local.
 #pragma once
 #include <cstdint>
@@ -29,8 +30,10 @@
 namespace skein {
 
 class DriverVolumes;
+class KnownVolumes;
 class VolumeDrivers;
 
+bool is_volume_name(const std::string& name);             // of a local one
 bool has_other_driver(const std::vector<Mount>& mounts);  // of a container's record
 
 class Volumes {
@@ -42,6 +45,7 @@ class Volumes {
 
   VolumeDrivers& drivers() const;
   const VolumeAbsences& absences() const { return absences_; }
+  KnownVolumes& known() const { return *known_; }
 
   // What is there stays as it is. Refused: a bad name or option, or another driver has a volume of this name.
   Result<Volume> create(Volume wanted);
@@ -55,10 +59,12 @@ class Volumes {
   std::vector<std::string> names_of_mounts() const;
   // Of its files; 0 for what is mounted.
   std::uint64_t size_bytes(const std::string& name) const;
-  // The name is free before the files are deleted. Refused: it has a user, or contains a mount (conflict).
+  // The name is free before the files are deleted. Refused (conflict): it has a user, contains a mount, or a
+  // service needs it.
   // `force`: a volume whose driver fails is forgotten.
   Result<void> remove(const std::string& name, bool force = false);
-  Result<void> prune(const std::string& name);  // also refused (conflict) after keep_for_task()
+  Result<void> prune(const std::string& name);   // also refused (conflict) after keep_for_task(), and if it is owned
+  bool is_owned(const std::string& name) const;  // by the log, on this node; also if its service was removed
   // A move stops a task, and starts it on another node. Until the next ensure() or rename(), no prune takes the volume.
   void keep_for_task(const std::string& name);
   // Gives a local volume another name, and flushes that. `may` is asked under the volume's lock, with the ids of its
@@ -80,9 +86,13 @@ class Volumes {
   // not block. With an empty one: once this returns, nobody is told any more.
   using OnChange = std::function<void(const Volume& volume, bool made)>;
   void on_change(OnChange told);
+  void on_name_change(std::function<void(const std::string& name)> told);  // likewise, for a second listener
 
   // Call before ensure() for a task. Refused, until create() is called: the data is not on this node.
   Result<void> check_home(const VolumeOnNode& home) const;
+  // The same for any other use, by the places that this node knows.
+  Result<void> check_place(const Mount& mount) const;
+  void set_home_name(const std::string& name, const std::string& in_log) const;  // if that has a template
   // Call before ensure() for a container that has used the volume. Refused, until create() is called: its folder or its
   // disk is missing.
   Result<void> check_present(const std::string& name) const;
@@ -114,6 +124,9 @@ class Volumes {
   std::string dir(const std::string& name) const { return root_ + "/" + name; }
   Result<Volume> find_local(const std::string& name) const;
   Result<void> remove_unused(const std::string& name, bool force, bool is_prune);
+  Result<void> check_removal(const std::string& name) const;
+  std::string home_name(const std::string& name) const;
+  void notify(const Volume& volume, bool made) const;
   void note_mount(const Volume& volume, bool exists);
   bool is_placeholder(const std::string& name) const;  // see is_lost()
   void note_presence(const Volume& volume) const;
@@ -128,6 +141,8 @@ class Volumes {
   const VolumeAbsences absences_{root_ + "/.absences", root_ + ".present"};
   ClaimRegistry& claims_;
   CallbackSlot<const Volume&, bool> on_change_;
+  CallbackSlot<const std::string&> on_name_change_;
+  const std::unique_ptr<KnownVolumes> known_;
   mutable Mutex mutex_;
   std::set<std::string> mounts_ GUARDED_BY(mutex_);
   const std::unique_ptr<DriverVolumes> others_;

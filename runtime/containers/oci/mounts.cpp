@@ -14,6 +14,7 @@
 #include <filesystem>
 #include <optional>
 
+#include "events/domain/spec/owned_volumes.h"
 #include "events/domain/spec/skein_labels.h"
 #include "runtime/containers/drivers/built_in_driver.h"
 #include "runtime/containers/files/root_fs.h"
@@ -193,7 +194,7 @@ class Planner {
         mount->set_volume_driver(kBuiltInVolumeDriver);
         [[fallthrough]];
       case Mount::VOLUME:
-        return add_volume(std::move(*mount));
+        return add_volume(std::move(*mount), &typed);
       case Mount::TMPFS:
         put(plan_.oci, tmpfs_mount(*mount));
         break;
@@ -205,16 +206,22 @@ class Planner {
     return {};
   }
 
-  Result<void> check_home(const Mount& mount) const {
+  // A task comes with the homes of its volumes, because the places that the node knows may be older than the task.
+  Result<void> check_home(const Mount& mount, const std::string& in_log) const {
+    if (input_.request.standalone) return volumes_.check_place(mount);
     const AssignedTask& task = *input_.request.task;
-    const auto home = std::ranges::find(task.volume_homes(), mount.source(), &AssignedVolumeHome::volume);
+    const auto home = std::ranges::find(task.volume_homes(), in_log, &AssignedVolumeHome::volume);
     if (home == task.volume_homes().end() || is_other_driver(mount.volume_driver())) return {};
-    return volumes_.check_home({mount.source(), task.node_id(), home->index()});
+    return volumes_.check_home({mount.source(), task.node_id(), home->index(), home->elsewhere()});
+  }
+
+  std::string name_in_log(const Mount& mount, const Mount* typed) const {
+    if (input_.request.standalone || typed == nullptr || !service::is_plain_local_volume(*typed)) return mount.source();
+    return service::volume_name(typed->source(), input_.request.task->service_name(), input_.request.task->slot());
   }
 
   // check_home() has passed, so this task expects no earlier data. Its service may become the owner of the placeholder,
-  // which must then be an ordinary volume. Tasks of global services (slot 0) and those with disposable volumes are told
-  // of no homes, so they pass also if another service expects the data.
+  // which must then be an ordinary volume. Global services (slot 0) and disposable volumes have no owner.
   void accept_new_volume(const Volume& volume) {
     const AssignedTask& task = *input_.request.task;
     if (input_.request.standalone || task.slot() == 0 || !volumes_.is_lost(volume.name)) return;
@@ -223,7 +230,7 @@ class Planner {
     if (!service::has_disposable_volumes(labelled)) (void)volumes_.create(volume);
   }
 
-  Result<void> add_volume(Mount mount) {
+  Result<void> add_volume(Mount mount, const Mount* typed = nullptr) {
     const auto earlier = std::ranges::find(input_.earlier, mount.target(), &Mount::target);
     if (earlier != input_.earlier.end() && earlier->type() == Mount::VOLUME) {
       mount = *earlier;
@@ -236,7 +243,8 @@ class Planner {
       if (!is_built_in) return is_built_in.refusal();
       if (*is_built_in) mount.set_volume_driver(kBuiltInVolumeDriver);
     }
-    if (auto fine = check_home(mount); !fine) return fine;
+    const std::string in_log = name_in_log(mount, typed);
+    if (auto fine = check_home(mount, in_log); !fine) return fine;
     const bool anonymous = mount.source().empty();
     if (anonymous) mount.set_source(random_hex(64));
     volumes_.use(mount.source(), input_.container_id);
@@ -245,6 +253,7 @@ class Planner {
       input_.anonymous_volumes->push_back(mount.source());
     if (!volume) return volume.refusal();
     accept_new_volume(*volume);
+    if (!anonymous && in_log != mount.source()) volumes_.set_home_name(mount.source(), in_log);
     const bool fills = !mount.no_copy();
     if (!is_other_driver(volume->driver)) return bind_volume(std::move(mount), volume->mountpoint, fills);
     mount.set_volume_driver(volume->driver);

@@ -1,8 +1,12 @@
 // volume owners, volume release: the nodes that have the data of services (events/domain/volume_homes.h).
+#include <fmt/format.h>
+
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <memory>
 #include <ostream>
 
+#include "events/domain/old_copies.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/volume_requests.h"
 #include "tools/skein/flags/typed_words.h"
@@ -10,16 +14,29 @@
 namespace skein::cli {
 namespace {
 
+std::string expiry_of(const OldVolumeCopy& copy, std::int64_t now_ns) {
+  constexpr std::int64_t kHour_ns = 3'600'000'000'000;
+  if (!copy.expires()) return "no";
+  return fmt::format("in {} h",
+                     (std::max<std::int64_t>(copy.used_at_ns() + old_copies::kKeep_ns - now_ns, 0) / kHour_ns) + 1);
+}
+
+// Old copies are not in the log, so the past has none. Scripts get the owners alone.
 int list_owners(Session& session, const ReadFlags& flags) {
-  return list_of_cluster(session, flags, [](const Cluster& cluster) {
+  return list_of_cluster(session, flags, [&](const Cluster& cluster) {
+    const bool has_copies = !flags.at && !flags.quiet && flags.format.empty();
+    const VolumeStatusList status = has_copies ? ask_volume_status(session) : VolumeStatusList{};
     Listing out{{{"VOLUME", "Name"},
                  {"SERVICE", "Service"},
                  {"NODE", "Node"},
                  {"LEFT BEHIND ON", "LeftBehindOn"},
+                 {status.old_copies().empty() ? nullptr : "EXPIRES", "Expires"},
                  {nullptr, "NodeID"}}};
     for (const VolumeHome& home : cluster.volumes())
       out.add({home.volume(), home.service(), home.hostname(), home.left_on() == home.hostname() ? "" : home.left_on(),
-               home.node_id()});
+               "", home.node_id()});
+    for (const OldVolumeCopy& copy : status.old_copies())
+      out.add({copy.name(), "", "", copy.hostname(), expiry_of(copy, status.now_ns()), ""});
     return out;
   });
 }
