@@ -9,6 +9,28 @@
 #include "events/domain/spec/route_labels.h"
 
 namespace skein {
+namespace {
+
+// A published port does not pass the proxy.
+Result<void> check_guarded_ports(const ServiceSpec& spec) {
+  const Result<std::vector<RouteSpec>> routes = route::parse_routes(spec);
+  if (!routes) return {};  // the service's decider refuses it
+  for (const RouteSpec& route : *routes) {
+    const auto publishes_it = [&](const PortConfig& port) {
+      return port.protocol() == PortConfig::TCP && port.target_port() == route.port();
+    };
+    if ((!route.passwords().empty() || !route.allowed().empty()) &&
+        std::ranges::any_of(spec.endpoint().ports(), publishes_it))
+      return Refusal{
+          Errc::invalid,
+          fmt::format("the route of {0} has passwords or allow, but anybody could reach its port {1} because "
+                      "the service publishes it; remove it from the ports, or type --publish-rm {1}",
+                      route.hosts(0), route.port())};
+  }
+  return {};
+}
+
+}  // namespace
 
 FilePtr Admission::route_file(const plan::RouteFile& wanted) const {
   for (const std::string& name : wanted.names)
@@ -48,6 +70,7 @@ Result<void> Admission::check_route_files(const ServicePtr& before, const Servic
 Result<void> Admission::check_routes(const std::string& service_id, const ServiceSpec& spec, const World& world) const {
   if (Result<void> free = places_.check(service_id, spec); !free) return free;
   if (!route::has_routes(spec)) return {};
+  if (Result<void> closed = check_guarded_ports(spec); !closed) return closed;
   if (Result<void> valid = check_route_files(service(service_id), spec, world); !valid) return valid;
   Result<void> able;
   if (places_.has_routes()) return able;

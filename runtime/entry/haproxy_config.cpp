@@ -67,14 +67,37 @@ constexpr const char* kOddPathPart = R"(  acl odd var(txn.path) -m reg '[%;\\]|/
   http-request set-var(txn.plain) 'var(txn.plain),regsub("/[.]?/([.]?/)*",/,g)' if { var(txn.plain) -m found }
 )";
 
+// HAProxy 2.6 lets a client of HTTP/2 end a body before its Content-Length. If the task has answered by then, the next
+// request on that connection would become the rest of the body. So the connection is not used again.
+constexpr const char* kShortBodyPart = R"(  acl announces_body req.hdr_val(content-length) gt 0
+  http-request set-var(txn.announced) req.hdr_val(content-length) if { fc_http_major 2 } announces_body
+  http-request set-header connection close if { var(txn.announced) -m found } { req.body_len,sub(txn.announced) lt 0 }
+)";
+
+// A wrong password costs as much as a right one. An IPv6 client has a whole network.
+constexpr const char* kPasswordPart = R"(  stick-table type ipv6 size 100k expire 2m store gpc0_rate(1m)
+  http-request track-sc0 src,ipmask(32,64) if {{ req.fhdr(authorization) -m found }}
+  http-request return status 429 hdr retry-after 60 content-type text/plain string "Too many wrong passwords.\n" {1}
+  http-request set-var(txn.known) bool(true) if {{ http_auth({0}) }}
+  http-request sc-inc-gpc0(0) unless {{ var(txn.known) -m found }}
+  http-request auth realm Restricted unless {{ var(txn.known) -m found }}
+)";
+constexpr const char* kTooManyGuesses = "if { sc0_gpc0_rate ge 10 }";
+
 std::string path_of(std::string_view name) { return std::string{kFolderPath} + std::string{name}; }
 std::string page_file(std::size_t number) { return fmt::format("load/{}.html", backend_name(number)); }
 
+// HAProxy 2.6 ends a stream of HTTP/2 as if it were whole when the task's answer is cut off. So it offers that version
+// only for the hosts that need it (certificate_line).
 std::string bind_lines(bool has_ipv6) {
-  const std::string tls = fmt::format("ssl crt-list {} strict-sni alpn h2,http/1.1", path_of(kCertificateList));
   std::string text;
-  for (int fd = kFirstSocket; fd < kFirstSocket + (has_ipv6 ? 4 : 2); fd += 2)
-    text += fmt::format("  bind fd@{} name http\n  bind fd@{} name https {}\n", fd, fd + 1, tls);
+  for (int fd = kFirstSocket; fd < kFirstSocket + (has_ipv6 ? 4 : 2); fd += 2) {
+    const std::string tls =
+        fmt::format("  bind fd@{} name https ssl crt-list {} strict-sni", fd + 1, path_of(kCertificateList));
+    text += fmt::format(
+        "  bind fd@{0} name http\n.if version_atleast(2.7)\n{1} alpn h2,http/1.1\n.else\n{1} alpn http/1.1\n.endif\n",
+        fd, tls);
+  }
   for (const char* name : {"http", "https"})
     text += fmt::format("  bind unix@{0}run/{1} name {1} accept-proxy\n", kFolderPath, name);
   return text;
@@ -93,6 +116,7 @@ std::string client_rules(const EntrySettings& settings) {
   for (const std::string& cidr : settings.trusted_proxies()) text += fmt::format("  acl trusted src {}\n", cidr);
   const bool has_proxies = !text.empty();
   if (has_proxies && settings.proxy_protocol()) text += "  tcp-request connection expect-proxy layer4 if trusted\n";
+  text += kShortBodyPart;
   text += "  http-request allow if { stopping }\n  http-request set-var(txn.scheme) so_name\n";
   if (!has_proxies || settings.proxy_protocol()) return text;
   text += "  http-request set-var(txn.scheme) str(https) if trusted { req.hdr(x-forwarded-proto) -i https }\n";
@@ -112,10 +136,12 @@ std::string fixed_answers(const EntrySettings& settings) {
 }
 
 // An offer to upgrade to h2c is dropped: for a task that speaks HTTP/2, HAProxy would turn it into CONNECT.
+// Programs in the style of CGI read X_Forwarded_For as X-Forwarded-For.
 std::string routing_rules() {
   const std::string map = path_of(kMapFile);
-  return R"(  http-request set-var(txn.host) req.fhdr(host),field(1,:),rtrim(.),lower
-  http-request deny deny_status 400 if { var(txn.host) -m sub / }
+  return R"(  acl host_is_plain req.fhdr(host) -m reg '^([A-Za-z0-9._-]*|\[[0-9A-Fa-f:.]*\])(:[0-9]*)?$'
+  http-request set-var(txn.host) req.fhdr(host),field(1,:),rtrim(.),lower
+  http-request deny deny_status 400 if { req.fhdr(host) -m found } !host_is_plain
   http-request set-var(txn.domain) var(txn.host),field(2,.,0)
   http-request set-var(txn.path) path,lower,concat(/)
 )" + fmt::format(kLookUpPart, "route", "path", map, "", "if !{ var(txn.route) -m found }") +
@@ -127,15 +153,15 @@ std::string routing_rules() {
   acl is_http var(txn.scheme) -m str http
   acl redirects var(txn.route),field(3,:) -m str redirect
   http-request redirect code 308 location https://%[var(txn.host)]%[pathq] if is_http redirects
-  http-request del-header x-forwarded- -m beg
+  http-request del-header '^x[^a-z0-9](forwarded[^a-z0-9]|real[^a-z0-9]ip$)' -m reg
   http-request del-header forwarded
   http-request del-header upgrade if { req.hdr(http2-settings) -m found }
-  http-request del-header connection if { req.hdr(http2-settings) -m found }
+  http-request del-header connection if { req.hdr(http2-settings) -m found } { fc_http_major 1 }
   http-request del-header http2-settings
   http-request add-header x-forwarded-for %[src]
   http-request add-header x-forwarded-proto %[var(txn.scheme)]
   http-request add-header x-forwarded-host %[req.fhdr(host)]
-  http-request set-header x-real-ip %[src]
+  http-request add-header x-real-ip %[src]
 )" + frontend_option_rules(map) +
          R"(  use_backend to-%[so_name] if !{ var(txn.scheme) -m found }
   use_backend %[var(txn.route),field(1,:)] if { var(txn.route) -m found }
@@ -146,8 +172,7 @@ std::string routing_rules() {
 std::string backend_section(std::size_t number, const EntryRoute& route, std::uint64_t hold_port) {
   std::string text = fmt::format("backend {}\n", backend_name(number));
   text += backend_option_rules(route.page().empty() ? "" : path_of(page_file(number)));
-  if (!route.users().empty())
-    text += fmt::format("  http-request auth realm Restricted unless {{ http_auth({}) }}\n", backend_name(number));
+  if (!route.users().empty()) text += fmt::format(kPasswordPart, backend_name(number), kTooManyGuesses);
   text += fmt::format("  server {} 127.0.0.1:{} backup pool-max-conn 0 send-proxy-v2 proxy-v2-options unique-id\n",
                       kHoldServer, hold_port);
   for (const RouteTarget& target : route.targets())
@@ -181,6 +206,11 @@ std::string certificate_file(const std::string& host) {
   return "load/" + (host.starts_with('*') ? "_" + host.substr(1) : host);
 }
 
+std::string certificate_line(const ProxyContent& content, const std::string& host) {
+  return fmt::format("{}{} {}\n", path_of(certificate_file(host)),
+                     content.http2_routes.contains(host) ? " [alpn h2,http/1.1]" : "", host);
+}
+
 std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool has_ipv6, std::uint64_t reloads) {
   const std::uint64_t hold_port = kFirstHoldPort + reloads % kHoldPorts;
   std::map<std::string, std::string> files;
@@ -202,7 +232,7 @@ std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool
     config += backend_section(number, {}, hold_port);
   for (const auto& [host, pem] : content.certificates) {
     files[certificate_file(host)] = pem;
-    list += fmt::format("{} {}\n", path_of(certificate_file(host)), host);
+    list += certificate_line(content, host);
   }
   return files;
 }

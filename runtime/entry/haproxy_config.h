@@ -31,6 +31,7 @@ struct ProxyContent {
   std::string own_address;
   std::map<std::string, Backend> backends;          // by EntryRoute.key
   std::map<std::string, std::string> certificates;  // PEM by host
+  std::map<std::string, int> http2_routes;          // by host: how many of its routes have tasks that speak HTTP/2
   std::size_t next_backend = 0;                     // this one and those up to `backend_end` are spare
   std::size_t backend_end = 0;
 };
@@ -45,5 +46,6 @@ std::string task_of_server(const std::string& name);
 std::uint32_t port_to_connect(const std::string& route_key, const RouteTarget& target);
 std::string server_settings(const std::string& route_key, const RouteTarget& target);  // what follows the name
 std::string certificate_file(const std::string& host);
+std::string certificate_line(const ProxyContent& content, const std::string& host);  // of the list
 
 }  // namespace skein::entry

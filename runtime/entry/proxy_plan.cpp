@@ -87,6 +87,17 @@ void ProxyPlan::add(const RouteChanges& changes) {
     new_certificates_[one.host()] = without_empty_lines(one.pem());
 }
 
+// No command changes the line of a certificate without a moment in which the host has none.
+void ProxyPlan::count_http2_route(const EntryRoute& route, int change, ProxySteps& steps) {
+  if (!route.spec().h2c()) return;
+  for (const std::string& host : route.spec().hosts()) {
+    const auto [counted, is_new] = content_.http2_routes.try_emplace(host);
+    const bool is_last = (counted->second += change) == 0;
+    if (is_last) content_.http2_routes.erase(counted);
+    steps.reloads |= (is_new || is_last) && content_.certificates.contains(host);
+  }
+}
+
 void ProxyPlan::change_route(const std::string& key, const EntryRoute* route, ProxySteps& steps, MapEntries& before,
                              MapEntries& after) {
   const auto [known, is_new] = content_.backends.try_emplace(key);
@@ -98,6 +109,8 @@ void ProxyPlan::change_route(const std::string& key, const EntryRoute* route, Pr
   backend.route = route != nullptr ? *route : EntryRoute{};
   before.merge(map_entries(name, old.route));
   after.merge(map_entries(name, backend.route));
+  count_http2_route(backend.route, 1, steps);
+  count_http2_route(old.route, -1, steps);
   change_servers(name, old.route, backend.route, steps);
   backend.route.counted() ? void(counted_.insert(name)) : void(counted_.erase(name));
   if (route == nullptr) {
@@ -121,7 +134,9 @@ void ProxyPlan::change_certificate(const std::string& host, const std::string& p
   if (is_new) steps.commands.push_back({"new ssl cert " + file, "New empty"});
   steps.commands.push_back({fmt::format("set ssl cert {} <<\n{}", file, pem), "Transaction created"});
   steps.commands.push_back({"commit ssl cert " + file, "Success!"});
-  if (is_new) steps.commands.push_back({fmt::format("add ssl crt-list {} <<\n{} {}\n", list, file, host), "Success!"});
+  if (is_new)
+    steps.commands.push_back(
+        {fmt::format("add ssl crt-list {} <<\n{}", list, certificate_line(content_, host)), "Success!"});
 }
 
 ProxySteps ProxyPlan::take() {

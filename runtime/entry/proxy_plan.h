@@ -41,6 +41,7 @@ class ProxyPlan {
   using MapEntries = std::map<std::string, std::string>;
   void change_route(const std::string& key, const EntryRoute* route, ProxySteps& steps, MapEntries& before,
                     MapEntries& after);
+  void count_http2_route(const EntryRoute& route, int change, ProxySteps& steps);
   void change_certificate(const std::string& host, const std::string& pem, ProxySteps& steps);
 
   ProxyContent content_;

@@ -21,9 +21,9 @@ def route_labels(flag="--label", **labels):
             for word in (flag, "skein.http.%s=%s" % (key.replace("__", ".").replace("_", "-"), value))]
 
 
-def create_site(manager, name, *flags, status=0, **labels):
+def create_site(manager, name, *flags, status=0, program=SITE, **labels):
     # Sorted as `docker service update` sorts them, which a leader of release 0.2 would take for a change.
-    places = sorted((("/usr", "/usr"), ("/usr/lib", "/lib"), ("/usr/lib64", "/lib64"), (SITE, "/site.py")))
+    places = sorted((("/usr", "/usr"), ("/usr/lib", "/lib"), ("/usr/lib64", "/lib64"), (program, "/site.py")))
     mounts = [word for source, target in places
               for word in ("--mount", "type=bind,readonly,src=%s,dst=%s" % (source, target))]
     return manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", name, "--env",

@@ -129,13 +129,36 @@ class RoutesTest(unittest.TestCase):
         self.assertEqual(self.seen_headers(self.other, "x-forwarded-for"), [self.other.address])
         self.assertNotEqual(self.other.ask(self.worker, "shop.test", first=line).status, 200)
 
-    def test_http_is_redirected_and_https_speaks_http2(self):
+    def test_http_is_redirected_and_http2_is_offered_where_it_is_safe_or_needed(self):
         self.relabel(https="redirect")
         answer = self.client.ask(self.worker, "extra.test:80", "/a?b=c")
         self.assertEqual((answer.status, answer.headers["Location"]), (308, "https://extra.test/a?b=c"))
         self.client.wait_for(self.worker, "extra.test", tls=True)
-        self.assertEqual(self.worker.curl("-k", "-o", "/dev/null", "-w", "%{http_version} %{http_code}", "--resolve",
-                                          "extra.test:443:127.0.0.1", "https://extra.test/"), (0, "2 200"))
+
+        def version():
+            return self.worker.curl("-k", "-o", "/dev/null", "-w", "%{http_version}", "--resolve",
+                                    "extra.test:443:127.0.0.1", "https://extra.test/")[1]
+        is_old = "version 2.6." in subprocess.run(["haproxy", "-v"], capture_output=True, text=True, check=True).stdout
+        self.assertEqual(version(), "1.1" if is_old else "2")
+        self.change_labels(extra__protocol="h2c")
+        wait_until(lambda: version() == "2", "HTTP/2")
+
+    def test_a_client_cannot_pass_its_text_off_as_the_proxys(self):
+        for host in ("shop.test:@other.test", "shop.test:80/x", "other#.shops.test", "a@b.shops.test"):
+            self.assertEqual(self.status(host, "/"), 400, host)
+        for name in ("X_Forwarded_For", "x-forwarded_host", "X.Forwarded.Proto", "X_Real_IP"):
+            self.assertNotIn("forged", self.client.wait_for(self.worker, "shop.test", headers={name: "forged"}).text)
+
+    def test_wrong_passwords_have_a_limit_for_each_client(self):
+        self.manager.docker("secret", "create", "staff", "-", typed=password_line("ann", "right"))
+        self.relabel(passwords="staff")
+        self.client.wait_for(self.worker, "extra.test", headers=basic("ann", "right"))
+        self.assertEqual({self.status("extra.test", "/", headers=basic("ann", "right")) for _ in range(20)}, {200})
+        tried = [self.status("extra.test", "/", headers=basic("ann", "guess")) for _ in range(12)]
+        self.assertEqual(tried, [401] * 10 + [429] * 2)
+        self.assertEqual(self.other.ask(self.worker, "extra.test", headers=basic("ann", "right")).status, 200)
+        self.manager.docker("service", "update", "-d", "--publish-add", "8080:80", "shop", status=1)
+        self.assertIn("anybody could reach its port 80", self.manager.stderr)
 
     def test_grpc_streams_pass(self):
         self.create("rpc", "--env", "GRPC=1", host="rpc.test", port=50051, protocol="grpc", https="optional")
