@@ -36,6 +36,7 @@ class CrunLive final : public LiveContainers {
   Result<void> pause(const std::string& container, bool paused) override;
   Result<void> pause_for(const std::string& container, PauseCause cause) override;
   Result<void> end_pause(const std::string& container, PauseCause cause) override;
+  Result<UniqueFd> guard_backup_pause(const std::string& container, std::chrono::seconds limit) override;
   Result<ProcessList> processes(const std::string& container, const std::string& ps_arguments) const override;
   Result<Usage> usage(const std::string& container) const override;
   Result<std::string> root(const std::string& container) const override;

@@ -63,7 +63,8 @@ Result<void> CrunLive::pause_for(const std::string& container, PauseCause cause)
   if (!found) return found.refusal();
   const std::string& id = found->record.id;
   const PauseCauses causes = causes_of(*found);
-  const bool can_join = cause == PauseCause::volume || (cause == PauseCause::commit && !causes.has(cause));
+  const bool can_join =
+      cause == PauseCause::volume || cause == PauseCause::backup || (cause == PauseCause::commit && !causes.has(cause));
   if (!can_join && cgroups_of(found->record, cgroups_).is_frozen(id))
     return Refusal{Errc::conflict, "Container " + id + " is already paused"};
   causes.add(cause);
@@ -89,7 +90,15 @@ void CrunLive::recover_pause(const Container& container) {
   const PauseCauses causes = causes_of(container);
   if (cgroups_of(container.record, cgroups_).is_thawed(container.record.id)) return causes.clear();
   if (causes.is_empty()) causes.add(PauseCause::user);  // release 0.2 notes no cause
-  if (causes.has(PauseCause::commit)) log_if_not_resumed(end_pause(container, PauseCause::commit));
+  for (const PauseCause cause : {PauseCause::commit, PauseCause::backup})
+    if (causes.has(cause)) log_if_not_resumed(end_pause(container, cause));
+}
+
+Result<UniqueFd> CrunLive::guard_backup_pause(const std::string& container, std::chrono::seconds limit) {
+  const auto found = running(container);
+  if (!found) return found.refusal();
+  const Cgroups::Switch thawing = cgroups_of(found->record, cgroups_).freezer(found->record.id, false);
+  return causes_of(*found).guard(PauseCause::backup, limit, thawing.file, thawing.word);
 }
 
 // Freezes again if another thread has added a cause meanwhile.

@@ -2,6 +2,7 @@
 //
 // The folder is crun's for the container: on a tmpfs, and removed before the next start. Threads: any.
 #pragma once
+#include <chrono>
 #include <string>
 #include <utility>
 
@@ -18,6 +19,10 @@ class PauseCauses {
   void clear() const;
   bool has(PauseCause cause) const;
   bool is_empty() const;
+  // Starts a process that outlives the daemon. When the result is closed, or after `limit`, it removes the cause. If
+  // that was the last one, it writes `word` to `file`.
+  Result<UniqueFd> guard(PauseCause cause, std::chrono::seconds limit, const std::string& file,
+                         const std::string& word) const;
 
  private:
   std::string path_of(PauseCause cause) const;

@@ -140,10 +140,14 @@ bool Cgroups::is_thawed(const std::string& container_id) const {
   return !read(container_id, "freezer", file).value_or("").starts_with('1');
 }
 
+Cgroups::Switch Cgroups::freezer(const std::string& container_id, bool frozen) const {
+  const std::string folder = dir("freezer", path_of(container_id));
+  if (mode_ == CgroupMode::v2) return {folder + "/cgroup.freeze", frozen ? "1" : "0"};
+  return {folder + "/freezer.state", frozen ? "FROZEN" : "THAWED"};
+}
+
 Result<void> Cgroups::freeze(const std::string& container_id, bool frozen) const {
-  const bool unified = mode_ == CgroupMode::v2;
-  const std::string file = dir("freezer", path_of(container_id)) + (unified ? "/cgroup.freeze" : "/freezer.state");
-  const char* const word = unified ? (frozen ? "1" : "0") : (frozen ? "FROZEN" : "THAWED");
+  const auto [file, word] = freezer(container_id, frozen);
   const std::string failed = std::string{"cannot "} + (frozen ? "pause" : "unpause") + " container " + container_id;
   for (int look = 0; look < kFreezeLooksMax; ++look) {
     if (!(std::ofstream{file} << word << std::flush)) return Refusal{Errc::fault, failed + ": cannot write " + file};

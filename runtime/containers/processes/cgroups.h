@@ -45,6 +45,10 @@ class Cgroups {
   std::uint64_t oom_kills(const std::string& container_id) const;
   // Stops all of a container's processes where they are, or lets them go on; returns once it is so.
   Result<void> freeze(const std::string& container_id, bool frozen) const;
+  struct Switch {
+    std::string file, word;
+  };
+  Switch freezer(const std::string& container_id, bool frozen) const;  // what freeze() writes
   // Both are false while a freeze is incomplete. One that fails stays in effect.
   bool is_frozen(const std::string& container_id) const;
   bool is_thawed(const std::string& container_id) const;
