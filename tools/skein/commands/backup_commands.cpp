@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include "events/base/text_encoding.h"
+#include "tools/skein/commands/rebuild.h"
 #include "tools/skein/commands/repository_commands.h"
 #include "tools/skein/flags/typed_words.h"
 #include "tools/skein/format/log_progress.h"
@@ -24,6 +25,7 @@ int backup(Session& session, const std::string& typed) {
   if (auto done = session.engine().post("/skein/v1/backup?file=" + percent_encode(file)); !done)
     return session.fail(done.refusal());
   session.console.out << file << " contains this swarm's log, keys and secrets. Store it in a safe place.\n";
+  name_what_a_file_lacks(session);
   return kDone;
 }
 
@@ -33,25 +35,28 @@ struct RestoreFlags {
   RepositoryRestore from;
 };
 
-void explain_restore(Output& out, const Json& outcome) {
+void explain_restore(Output& out, const Json& outcome, bool keeps_nodes) {
   const std::string kind = outcome.value("Kind", std::string{});
   const Json working = outcome.value("WorkingManagers", Json::array());
   if (!working.empty())
     out << printable("The swarm of this backup still works: its manager at {} has a majority.\n",
                      working[0].get<std::string>());
   if (kind == "drill") {
-    out << "This is a drill: the real swarm and its nodes are not affected. End it with `docker swarm leave "
+    out << "This is a drill: its tasks reach nothing outside it, and no cron job runs. End it with `docker swarm leave "
            "--force`.\n";
     return;
   }
   if (kind == "replace")
-    out << "It replaces the swarm of this backup: the other managers become its workers if they come back.\n"
-           "If the machine that made the backup comes back, run `docker swarm leave --force` there.\n";
+    out << "It replaces the swarm of this backup"
+        << (keeps_nodes ? ": the other managers become its workers if they come back.\n"
+                        : ". Join other nodes to it.\n")
+        << "If the machine that made the backup comes back, run `docker swarm leave --force` there.\n";
   else
     out << "No working manager of this backup was found, but nothing is replaced: if they work again, this node\n"
            "becomes a drill. If they are lost, confirm that with `docker swarm init --force-new-cluster`.\n";
-  out << "Join or promote other managers. If the address has changed, run `skein swarm reconnect ADDRESS` on "
-         "workers.\n";
+  if (keeps_nodes)
+    out << "Join or promote other managers. If the address has changed, run `skein swarm reconnect ADDRESS` on "
+           "workers.\n";
 }
 
 // `is_open` is set if the node is restored, and not locked.
@@ -68,7 +73,8 @@ int restore(Session& session, const RestoreFlags& flags, bool& is_open) {
     session.console.out << "This node is restored and is the only manager.\n";
   else
     session.console.out << "This node is restored and locked. Unlock it with `skein swarm unlock`.\n";
-  if (outcome->is_object()) explain_restore(session.console.out, *outcome);  // release 0.2 does not say it
+  if (outcome->is_object())  // release 0.2 does not say it
+    explain_restore(session.console.out, *outcome, !flags.from.with_data || flags.from.keep_nodes);
   return kDone;
 }
 
@@ -129,7 +135,7 @@ void add_backup_commands(CLI::App& app, Session& session) {
   CLI::App* in = app.add_subcommand("restore", "Restore this node as a manager from a backup");
   const auto flags = std::make_shared<RestoreFlags>();
   in->add_option("--advertise-addr", flags->address, "Address of this machine, if it has changed since the backup");
-  CLI::Option* drill = in->add_flag("--drill", flags->drill, "Only try the backup; the real swarm is never affected");
+  CLI::Option* drill = in->add_flag("--drill", flags->drill, "Only try the backup; its tasks reach nothing outside");
   in->add_flag("--replace", flags->replace, "The swarm of the backup is lost; managers that come back become workers")
       ->excludes(drill);
   CLI::Option* repository =
@@ -137,7 +143,12 @@ void add_backup_commands(CLI::App& app, Session& session) {
   in->add_option("--backup", flags->from.backup, "ID of the cluster's backup in the repository (default: the newest)")
       ->needs(repository)
       ->check(check_not_empty);
-  in->add_flag("--with-data", flags->from.with_data, "Also restore the volumes from the repository")->needs(repository);
+  CLI::Option* data =
+      in->add_flag("--with-data", flags->from.with_data, "Also restore the volumes, and remove the other nodes")
+          ->needs(repository);
+  in->add_flag("--keep-nodes", flags->from.keep_nodes, "With --with-data: other nodes of the backup will come back")
+      ->needs(data)
+      ->excludes(drill);
   in->add_option("file", flags->file)->excludes(repository);
   in->callback([=, &session] { session.action = [=, &session] { return run_restore_command(session, *flags); }; });
 }

@@ -15,6 +15,9 @@ int list_of_cluster(Session& session, const ReadFlags& flags, const std::functio
 // For a command that release 0.2 does not know: the refusal says so.
 Result<Outcome> submit_to_newer_leader(Session& session, Command command);
 
+// Reads the unlock key from the input. Returns the exit status.
+int unlock_swarm(Session& session);
+
 // For `skein doctor`: the settings that are off. None unless this node is a manager that answers.
 std::vector<Finding> setting_findings(Session& session);
 

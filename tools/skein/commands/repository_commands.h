@@ -1,23 +1,21 @@
-// The parts of `skein backup` and `skein restore` that concern a repository (docs/user/repository.md).
+// The parts of `skein backup` that concern a repository (docs/user/repository.md), and what `skein restore` shares with
+// them.
 #pragma once
-#include <functional>
+#include <cstdint>
 #include <string>
 
 #include "tools/skein/session.h"
 
 namespace skein::cli {
 
-int back_up_now(Session& session);         // waits for the end of the run
-int show_backup_status(Session& session);  // kFailed if a backup has failed or is overdue
+// These two return the exit status.
+int back_up_now(Session& session);
+int show_backup_status(Session& session);
+void name_what_a_file_lacks(Session& session);  // the volumes and images that only a repository gets
 
-struct RepositoryRestore {
-  std::string repository;  // the file with restic's variables
-  std::string backup;      // restic's id; empty: the newest
-  bool with_data = false;
-};
-
-// `restore_file` makes this node a manager from a file, and returns the exit code.
-int restore_from_repository(Session& session, const RepositoryRestore& flags,
-                            const std::function<int(const std::string& file)>& restore_file);
+std::string backup_time_text(std::int64_t ns);
+// These two wait for a minute at most while the cluster has no leader.
+Result<control::Answer> ask_for_backup(Session& session, control::Kind kind);
+Result<Outcome> submit_for_backup(Session& session, const Command& command);
 
 }  // namespace skein::cli

@@ -11,6 +11,7 @@
 #include "events/base/text_encoding.h"
 #include "events/domain/cluster.h"
 #include "tools/skein/client/swarm_update.h"
+#include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/flags/cluster_flags.h"
 #include "tools/skein/flags/flag_values.h"
 #include "tools/skein/format/text_format.h"
@@ -250,20 +251,6 @@ int show_unlock_key(Session& session, bool rotate, bool quiet) {
   return kDone;
 }
 
-int unlock(Session& session) {
-  auto engine = session.engine();
-  const auto info = engine.get("/info");
-  if (!info) return session.fail(info.refusal());
-  const std::string state = (*info)["Swarm"].value("LocalNodeState", std::string{});
-  if (state == "inactive" || state.empty()) return session.complain("Error: This node is not part of a swarm");
-  if (state != "locked") return session.complain("Error: swarm is not locked");
-  std::string key;
-  if (session.console.terminal) session.console.out << "Please enter unlock key: " << std::flush;
-  std::getline(session.console.in, key);
-  const auto done = engine.post("/swarm/unlock", Json{{"UnlockKey", trimmed(key)}});
-  return done ? kDone : session.fail(done.refusal());
-}
-
 void add_reconnect(CLI::App& swarm, Session& session) {
   CLI::App* command = swarm.add_subcommand("reconnect", "Tell this worker the new address of a manager");
   const auto address = std::make_shared<std::string>();
@@ -279,7 +266,7 @@ void add_reconnect(CLI::App& swarm, Session& session) {
 }
 
 void add_unlock(CLI::App& swarm, Session& session) {
-  act(*swarm.add_subcommand("unlock", "Unlock swarm"), session, [&session] { return unlock(session); });
+  act(*swarm.add_subcommand("unlock", "Unlock swarm"), session, [&session] { return unlock_swarm(session); });
   CLI::App* command = swarm.add_subcommand("unlock-key", "Manage the unlock key");
   const auto flags = std::make_shared<std::pair<bool, bool>>();
   command->add_flag("--rotate", flags->first, "Rotate unlock key");
@@ -288,6 +275,20 @@ void add_unlock(CLI::App& swarm, Session& session) {
 }
 
 }  // namespace
+
+int unlock_swarm(Session& session) {
+  auto engine = session.engine();
+  const auto info = engine.get("/info");
+  if (!info) return session.fail(info.refusal());
+  const std::string state = (*info)["Swarm"].value("LocalNodeState", std::string{});
+  if (state == "inactive" || state.empty()) return session.complain("Error: This node is not part of a swarm");
+  if (state != "locked") return session.complain("Error: swarm is not locked");
+  std::string key;
+  if (session.console.terminal) session.console.out << "Please enter unlock key: " << std::flush;
+  std::getline(session.console.in, key);
+  const auto done = engine.post("/swarm/unlock", Json{{"UnlockKey", trimmed(key)}});
+  return done ? kDone : session.fail(done.refusal());
+}
 
 void add_swarm_commands(CLI::App& app, Session& session) {
   CLI::App* swarm = app.add_subcommand("swarm", "Manage Swarm")->require_subcommand(1);

@@ -18,7 +18,8 @@ constexpr unsigned kLooksForStatus = 5;
 constexpr std::array kAwaitedVolumeEvents{
     "VolumeMoveBegun",     "VolumeMoveAdvanced",     "VolumeMoveFailed", "VolumeOwnerChanged",
     "VolumeOpened",        "VolumeRemovalBegun",     "VolumeRemoved",    "VolumeSnapshotRequested",
-    "VolumeSnapshotTaken", "VolumeSnapshotsDropped", "LocalMoveEnded"};
+    "VolumeSnapshotTaken", "VolumeSnapshotsDropped", "LocalMoveEnded",   "PlainRestoreBegun",
+    "PlainRestoreEnded",   "VolumeLeftBehind"};
 
 std::string copied_words(const VolumeProgress& progress) {
   if (progress.bytes() == 0) return "waiting";

@@ -17,7 +17,7 @@ namespace skein::cli {
 namespace {
 
 struct VolumeSnapshotFlags {
-  std::string name, backup_id;
+  std::string name, backup_id, service;
   std::vector<std::string> names;
   ReadFlags read;
   bool from_backup = false, owner_is_lost = false, yes = false, detach = false;
@@ -116,6 +116,39 @@ Result<std::string> restore_consequence(const ClusterVolume& state, const Restor
       body.owner_is_lost() ? "What was written later will be missing." : "The present data is kept as a snapshot.");
 }
 
+int restore_plain_volume(Session& session, const VolumeSnapshotFlags& flags) {
+  const std::string& name = flags.name;
+  const std::string consequence = fmt::format(
+      "The tasks that use {0} stop, and it returns to {1}. If its node has the present data, that is kept as the "
+      "volume {0}.before-restore.",
+      name, flags.backup_id.empty() ? "its last backup" : "backup " + flags.backup_id);
+  if (const auto status = confirm_volume_change(session, consequence, flags.yes)) return *status;
+  Command command;
+  RestorePlainVolume& body = *command.mutable_restore_plain_volume();
+  body.set_volume(name);
+  body.set_service(flags.service);
+  body.set_backup(flags.backup_id);
+  body.set_owner_is_lost(flags.owner_is_lost);
+  const auto outcome = session.client->submit(std::move(command));
+  if (!outcome) return session.fail(outcome.refusal());
+  bool is_only_copy = false;
+  const auto verdict = [&](const Event& event) -> std::optional<Result<std::string>> {
+    if (const PlainRestoreBegun& begun = event.plain_restore_begun(); begun.volume() == name) {
+      is_only_copy = begun.restore().is_only_copy();
+      if (flags.detach) return Result<std::string>{name};
+      if (begun.restore().node_id().empty())
+        return Result<std::string>{name + " is fetched when a service mounts it, and a node suits that service"};
+    }
+    if (event.volume_left_behind().volume() == name) return Result<std::string>{invalid("it was released")};
+    const PlainRestoreEnded& ended = event.plain_restore_ended();
+    if (ended.volume() != name || ended.index() != outcome->index()) return std::nullopt;
+    if (ended.failure().empty()) return Result<std::string>{name};
+    return Result<std::string>{
+        invalid((is_only_copy ? "it will be tried again: " : "it keeps its data: ") + ended.failure())};
+  };
+  return await_volume(session, name, outcome->index(), verdict);
+}
+
 int restore_volume_data(Session& session, const VolumeSnapshotFlags& flags) {
   if (!flags.from_backup && (!flags.backup_id.empty() || flags.owner_is_lost))
     return session.misuse("--backup and --owner-is-lost need --from-backup");
@@ -125,6 +158,8 @@ int restore_volume_data(Session& session, const VolumeSnapshotFlags& flags) {
       flags.from_backup ? Result<SnapshotName>{SnapshotName{flags.name, 0}} : parse_snapshot_name(flags.name);
   if (!named) return session.misuse(named.refusal().text + ", or add --from-backup");
   const Result<ClusterVolume> state = ask_cluster_volume(session, named->volume);
+  if (!state && flags.from_backup && state.refusal().code == Errc::not_found)
+    return restore_plain_volume(session, flags);
   if (!state) return session.fail(state.refusal());
   Command command;
   RestoreVolume& body = *command.mutable_restore_volume();
@@ -170,6 +205,7 @@ void add_volume_snapshot_commands(CLI::App& parent, Session& session) {
   restore->add_flag("--from-backup", flags->from_backup, "Take the data from the repository");
   restore->add_option("--backup", flags->backup_id, "ID of restic's snapshot (default: the volume's last backup)")
       ->check(check_not_empty);
+  restore->add_option("--service", flags->service, "Whose plain volume, if several services have one of this name");
   restore->add_flag("--owner-is-lost", flags->owner_is_lost, "Do not wait for the owner, and choose another node");
   restore->add_flag("-y,--yes", flags->yes, "Do not ask for confirmation");
   restore->add_flag("-d,--detach", flags->detach, "Do not wait for the end");
