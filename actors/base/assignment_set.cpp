@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "actors/plan/node/drill.h"
 #include "actors/plan/service/assignment.h"
 #include "events/domain/file_versions.h"
 #include "events/domain/image_pins.h"
@@ -124,6 +125,7 @@ AssignedTask AssignmentSet::assigned(const TaskForNode& item) const {
   if (const ExactImage* pinned = image_pins::pinned(assigned.spec()))
     assigned.mutable_spec()->mutable_container()->set_image(pinned->id());
   for (const NetworkPtr& network : item.node_networks) *assigned.add_node_networks() = *network;
+  if (world_->drill_since() != 0) plan::isolate(assigned);
   if (!is_runnable_desired(item.task->desired()) || is_terminal(item.task->status().state())) return assigned;
   assigned.mutable_volume_homes()->Assign(item.volume_homes.begin(), item.volume_homes.end());
   add_files(*world_, item, assigned);

@@ -12,6 +12,7 @@
 #include "actors/base/crash_loudly.h"
 #include "actors/base/each_record.h"
 #include "actors/base/origin.h"
+#include "actors/leader/drill_start.h"
 #include "actors/leader/leader_actors.h"
 
 namespace skein {
@@ -22,6 +23,7 @@ struct LeadershipState {
   LeadershipArgs args;
   std::unique_ptr<LeaderActors> group;  // while leading
   Term term;                            // likewise
+  std::optional<DrillStart> drill;      // likewise
   LeadLog log;
   CommandLedger ledger;
   std::uint64_t last_ticket = 0;  // of a proposal, in all terms
@@ -68,9 +70,18 @@ void lead(LeadershipSelf self, const Lead& lead) {
       *self, GroupArgs{state.args.node_id, state.args.world, state.args.agent, state.log, LeadershipActor{self},
                        state.args.table, lead.seed, state.args.restart_grace_ns, &state.last_ticket});
   state.term = lead.seed->term;
+  state.drill.emplace(*lead.seed, state.args.node_id, state.args.world->drill_since(),
+                      [group = state.group.get()](const AskAggregate& asked) { group->ask(asked); });
+}
+
+void on_attends(LeadershipSelf self, const Attends& attends) {
+  if (!self->state.group) return attends.refer();
+  if (!self->state.drill->is_over()) return attends.answers->end({Errc::unavailable, "the drill is starting"});
+  self->state.group->attend(attends);
 }
 
 void lose_lead(LeadershipSelf self) {
+  self->state.drill.reset();
   self->state.group.reset();
   self->state.ledger.lose_all("this node is no longer the leader");
 }
@@ -93,6 +104,7 @@ void follow(LeadershipSelf self, const Folded& folded) {
   each_record(*folded.records, [&](const FoldedRecord& record) {
     state.ledger.follow(record);
     state.group->follow(record);
+    state.drill->follow(record);
   });
   state.group->tell(folded.records);
   for (std::size_t i = 0; i < folded.results.size(); ++i) {
@@ -130,10 +142,7 @@ LeadershipActor::behavior_type leadership(LeadershipSelf self, const LeadershipA
       [self](const Passivated& actor) {
         if (self->state.group) self->state.group->passivated(actor);
       },
-      [self](const Attends& attends) {
-        if (!self->state.group) return attends.refer();
-        self->state.group->attend(attends);
-      },
+      [self](const Attends& attends) { on_attends(self, attends); },
       [self](NodeSaid& said) {
         if (self->state.group) self->state.group->hear(std::move(said));
       },

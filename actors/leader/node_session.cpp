@@ -35,6 +35,7 @@ void tell_news(Self self) {
   wire::SwarmNews news = self->state.args.facts->news;
   news.set_role(node::acting_role(node_of(self)));
   news.set_warning(self->state.warnings.text());
+  news.set_drill_since(self->state.args.world->drill_since());
   std::string bytes = news.SerializeAsString();
   if (!self->state.to_agent || bytes == self->state.told_news) return;
   self->state.told_news = std::move(bytes);

@@ -237,10 +237,14 @@ void carry_out(SchedulerSelf self, const plan::Placements& placements, bool foll
   }
 }
 
-// False: no volume of the driver `skein` and no move decides about the task.
+// False: no drill, no volume of the driver `skein` and no move decides about the task.
 bool place_as_directed(SchedulerState& state, const plan::WaitingTask& waiting, WallTime now, plan::Placements& out) {
   const std::string& id = waiting.task->id();
   if (state.placer.has_placed(id)) return false;
+  if (state.args.world->drill_since() != 0 && service::cron_of(waiting.spec->spec())) {
+    out.held_back.push_back({id, "a drill runs no cron job"});
+    return true;
+  }
   const plan::VolumeVerdict verdict = state.copied_volumes->director().verdict(waiting, now.ns);
   if (verdict.is_outdated) state.copied_volumes->stop({waiting.task, verdict.grounds});
   if (verdict.grounds.kind != Cause::UNKNOWN) state.causes.released(id, verdict.grounds);

@@ -267,7 +267,7 @@ void on_rolled_back(ServiceSelf self, const Outcome& outcome) {
 
 // A job whose time has come.
 void run_on_schedule(ServiceSelf self, std::int64_t due_at_ns) {
-  if (due_at_ns == 0 || self->state.progress_under_way) return;
+  if (due_at_ns == 0 || self->state.progress_under_way || self->state.args.world->drill_since() != 0) return;
   self->state.progress_under_way = true;
   ask_self(
       self, {Cause::SCHEDULE},

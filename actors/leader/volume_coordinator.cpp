@@ -154,13 +154,14 @@ void VolumeCoordinator::read_secret() {
   const std::string name{settings::value_of(director_.facts().cluster->spec(), settings::kBackupSecret)};
   parts_.read([this, name, self = parts_.self](const View& view) {
     const FilePtr secret = name == settings::kOff ? nullptr : view.secret_named(name);
-    caf::anon_send(self, VolumeStep{[this, name, digest = secret ? secret->spec().payload() : ""] {
-                     if (std::exchange(secret_seen_, name + " " + digest) == name + " " + digest) return;
-                     const Refusal missing = name == settings::kOff
-                                                 ? invalid("the setting backup.secret is off")
-                                                 : Refusal{Errc::not_found, "there is no secret " + name};
-                     director_.secret_is(digest.empty() ? missing : parts_.world->payload(digest));
-                   }});
+    caf::anon_send(
+        self, VolumeStep{[this, name, digest = secret ? secret->spec().payload() : "", level = view.log_level()] {
+          director_.set_log_kind(level, parts_.world->drill_since() != 0);
+          if (std::exchange(secret_seen_, name + " " + digest) == name + " " + digest) return;
+          const Refusal missing = name == settings::kOff ? invalid("the setting backup.secret is off")
+                                                         : Refusal{Errc::not_found, "there is no secret " + name};
+          director_.secret_is(digest.empty() ? missing : parts_.world->payload(digest));
+        }});
   });
   if (name == settings::kOff || std::exchange(watches_secret_, true)) return;
   parts_.after(kReadBackupSecretAgain, {[this] {

@@ -36,7 +36,9 @@ struct ManagerWorld {
       : clock{*args.clock, trusted_time_of(*args.parts.log)},
         world{&clock, args.make_rng,
               [this, log = args.parts.log](const std::string& digest) { return read_payload(*log, digest); },
-              args.parts.certificates, [this](WallTime now) { return clock.jump_before(now); }} {}
+              args.parts.certificates, [this](WallTime now) { return clock.jump_before(now); }} {
+    if (args.parts.drill_since) world.drill_since = args.parts.drill_since;
+  }
 
   // A failed read starts the repair.
   Result<Payload> read_payload(const EventLog& log, const std::string& digest) const {

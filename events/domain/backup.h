@@ -18,8 +18,6 @@ inline constexpr std::size_t kRepositoryBytesMax = 16 * 1024;  // of the secret'
 inline constexpr std::size_t kFailureBytesMax = 1000;          // longer ones are cut
 // BackupState.failure begins with this if the cluster and all that it does not name were backed up.
 inline constexpr std::string_view kVolumesFailed = "no backup of ";
-// A drill keeps each plain volume under its name and this, so that it uses none that the machine has.
-inline constexpr const char* kDrillSuffix = ".drill";
 // Among the variables of each order: the cluster's name in the repository.
 inline constexpr std::string_view kHostVariable = "RESTIC_HOST";
 inline constexpr std::string_view kHostPrefix = "skein-";  // the cluster's id follows

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "events/base/ascii.h"
+#include "events/domain/backup.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/spec/skein_labels.h"
@@ -14,6 +15,8 @@
 
 namespace skein::backup {
 namespace {
+
+constexpr std::size_t kOmissionsNamed = 10;
 
 bool is_listed_to_skip(const ServiceSpec& spec, std::string_view word) {
   const auto label = std::ranges::find(spec.labels(), "skein.backup.skip", &Label::key);
@@ -76,6 +79,15 @@ std::vector<Omission> omissions(const ServiceSpec& spec, const std::function<boo
       found.push_back({"volume " + what, std::move(why)});
   }
   return found;
+}
+
+std::string omissions_text(const std::vector<Omission>& missing) {
+  if (missing.empty()) return {};
+  std::string text = std::string{kVolumesFailed} + missing[0].what;
+  for (std::size_t i = 1; i < std::min(missing.size(), kOmissionsNamed); ++i) text += ", " + missing[i].what;
+  if (missing.size() > kOmissionsNamed) text += " and " + std::to_string(missing.size() - kOmissionsNamed) + " more";
+  if (missing.size() > 1) text += "; " + missing[0].what;
+  return text + ": " + missing[0].why;
 }
 
 }  // namespace skein::backup

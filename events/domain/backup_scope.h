@@ -25,5 +25,7 @@ struct Omission {
 // The mounts whose data outlasts a task, that no backup has, and that are not marked. `is_backed_up` is asked about the
 // names of plain volumes that the service does not own.
 std::vector<Omission> omissions(const ServiceSpec& spec, const std::function<bool(const std::string&)>& is_backed_up);
+// The failure of a run. It names the first few, and gives the reason of the first. Empty for none.
+std::string omissions_text(const std::vector<Omission>& missing);
 
 }  // namespace skein::backup

@@ -8,7 +8,8 @@
 #include "events/domain/problems.h"
 #include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/task_sandboxes.h"
-#include "runtime/volumes/drill_pools.h"
+#include "runtime/swarm/backup_images.h"
+#include "runtime/volumes/drill_volumes.h"
 
 namespace skein {
 namespace {
@@ -67,12 +68,15 @@ AgentHalf::AgentHalf(const SwarmParts& parts, RoleDriver& role, std::shared_ptr<
 void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found, WriteBackup write_backup) {
   const auto is_drill = [this] {
     const auto status = role_.status().get();
-    return status->file.restore && status->file.restore->status.mode != plan::RestoreMode::replace;
+    return (status->file.restore && status->file.restore->status.mode != plan::RestoreMode::replace) ||
+           noted_drill(parts_.dir()) != 0;
   };
   if (file.restore && file.restore->status.mode != plan::RestoreMode::replace)  // it is a drill, or may become one
     note_pools_before_drill(parts_.settings.data_root, parts_.dir());
-  volumes_ = NodeVolumeStore::open({parts_.settings.data_root, file.node_id, file.listen_addr, parts_.executor,
-                                    [this] { return credentials(); }, std::move(write_backup), is_drill});
+  volumes_ =
+      NodeVolumeStore::open({parts_.settings.data_root, file.node_id, file.listen_addr, parts_.executor,
+                             [this] { return credentials(); }, std::move(write_backup), is_drill,
+                             [this](const Gate& gate) { return images_for_backup(gateway(), parts_.images, gate); }});
   NodeParts node;
   node.volumes = volumes_.get();
   node.node_id = file.node_id;
@@ -94,6 +98,7 @@ void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found, W
   node.on_news = [this](const wire::SwarmNews& news) {
     role_.input([&news](plan::RoleMachine& machine) { machine.hear(news); });
     renewal_.follow(news);
+    if (news.drill_since() != 0) note_drill(parts_.settings.data_root, parts_.dir(), news.drill_since());
     if (!news.has_role() && !news.warning().empty()) removal_watch_.leader_is_missing();
     if (news.has_image_retention())
       rules_writer_.post([this, rules = prune_rules(news.image_retention())] { parts_.images.set_retention(rules); });

@@ -16,7 +16,7 @@
 #include "runtime/swarm/restored_folder.h"
 #include "runtime/swarm/swarm_log.h"
 #include "runtime/system/host_address.h"
-#include "runtime/volumes/drill_pools.h"
+#include "runtime/volumes/drill_volumes.h"
 #include "runtime/wire/listen_socket.h"
 
 namespace skein {
@@ -126,7 +126,8 @@ Result<void> EffectRunner::change_folder(const plan::RoleEffect& effect, Request
         spdlog::error("log: cannot remove position file error={:?}", gone.refusal().text);
       return {};
     case Kind::remove_node_file:
-      if (is_of_drill(node_file())) set_drill_pools_aside(parts_.settings.data_root, parts_.dir());
+      if (is_of_drill(node_file()) || noted_drill(parts_.dir()) != 0)
+        clear_up_drill(parts_.settings.data_root, parts_.dir(), parts_.executor.volumes());
       std::filesystem::remove(node_file(), ignored);
       (void)flush_folder_of(node_file());  // a node with a failed disk can leave, too
       return {};
@@ -218,8 +219,10 @@ Result<void> EffectRunner::bootstrap(Kind kind, RequestArguments& arguments) {
 // A question that was interrupted says nothing about the managers of the backup.
 Result<void> EffectRunner::unpack(RequestArguments& arguments) {
   return unpack_backup(arguments.backup_file, parts_.dir(), [&](const std::string& draft) {
-    const Result<void> prepared =
+    Result<void> prepared =
         store_in(arguments.restore, prepare_restore(draft, arguments.addr, arguments.restore.kind, enrollment_.client));
+    if (prepared && arguments.restore.kind == RestoreKind::drill)
+      prepared = check_fit_for_drill(parts_.settings.data_root);
     return enrollment_.gate.is_closed() ? plan::shutting_down() : prepared;
   });
 }

@@ -13,16 +13,16 @@ constexpr std::chrono::milliseconds kWait{200};  // how often the search checks 
 constexpr std::chrono::seconds kSilenceMax{30};
 
 bool shares_images(const Node& node) {
-  return node.status().state() == NodeStatus::READY &&
-         std::ranges::any_of(node.spec().labels(),
+  return std::ranges::any_of(node.spec().labels(),
                              [](const Label& label) { return label.key() == kLabel && label.value() == kShare; });
 }
 
-std::vector<std::string> sharing_nodes(Gateway& gateway) {
+std::vector<std::string> nodes_to_ask(Gateway& gateway, const std::function<bool(const Node&)>& is_asked) {
   std::vector<std::string> ids;
   gateway.read([&](const View& view) {
     for (const NodePtr& node : view.nodes())
-      if (shares_images(*node) && node->id() != gateway.node_id()) ids.push_back(node->id());
+      if (node->status().state() == NodeStatus::READY && is_asked(*node) && node->id() != gateway.node_id())
+        ids.push_back(node->id());
   });
   return ids;
 }
@@ -123,22 +123,24 @@ Result<void> ImageSearch::find_or_start(const std::string& reference, const std:
   const auto running = std::ranges::count_if(searches_, [](const auto& each) { return !each.second.outcome; });
   if (running < std::ptrdiff_t{kRunningMax} && searches_.try_emplace(reference).second)
     searchers_.post([this, reference, gateway] {
-      owner_.post([this, reference, outcome = search(reference, *gateway)] {
-        searches_[reference] = {outcome, std::chrono::steady_clock::now()};
-      });
+      owner_.post(
+          [this, reference, outcome = take_from_other_nodes(reference, shares_images, *gateway, images_, gate_)] {
+            searches_[reference] = {outcome, std::chrono::steady_clock::now()};
+          });
     });
   return ask_again(reference);
 }
 
-Result<void> ImageSearch::search(const std::string& reference, Gateway& gateway) {
+Result<void> take_from_other_nodes(const std::string& reference, const std::function<bool(const Node&)>& is_asked,
+                                   Gateway& gateway, ImageStore& images, const Gate& gate) {
   Result<void> taken = no_such_image(reference);
   Refusal reason = no_such_image(reference);  // for the node that waits for the image
-  const std::vector<std::string> nodes = sharing_nodes(gateway);
-  wire::LogOrder order = nodes.empty() ? wire::LogOrder{} : order_for(reference, images_);
+  const std::vector<std::string> nodes = nodes_to_ask(gateway, is_asked);
+  wire::LogOrder order = nodes.empty() ? wire::LogOrder{} : order_for(reference, images);
   for (const std::string& node : nodes) {
-    if (gate_.is_closed()) break;
+    if (gate.is_closed()) break;
     order.set_node_id(node);
-    taken = take_from(order, gateway, images_, gate_);
+    taken = take_from(order, gateway, images, gate);
     if (taken) {
       spdlog::info("images: fetched from another node image={:?} node={}", reference, node);
       break;

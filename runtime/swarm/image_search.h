@@ -20,6 +20,10 @@
 
 namespace skein {
 
+// Asks the ready nodes that `is_asked` chooses, one after the other, and blocks meanwhile. Refused: as look_for().
+Result<void> take_from_other_nodes(const std::string& reference, const std::function<bool(const Node&)>& is_asked,
+                                   Gateway& gateway, ImageStore& images, const Gate& gate);
+
 class ImageSearch {
  public:
   static constexpr std::chrono::seconds kPause{60};
@@ -42,7 +46,6 @@ class ImageSearch {
     std::chrono::steady_clock::time_point ended;
   };
   Result<void> find_or_start(const std::string& reference, const std::shared_ptr<Gateway>& gateway);
-  Result<void> search(const std::string& reference, Gateway& gateway);
 
   ImageStore& images_;
   Gate gate_;

@@ -13,6 +13,7 @@
 #include "events/store/position_file.h"
 #include "runtime/containers/files/volumes.h"
 #include "runtime/swarm/swarm_log.h"
+#include "runtime/volumes/drill_volumes.h"
 #include "runtime/wire/enroll/swarm_enroller.h"
 #include "runtime/wire/listen_socket.h"
 
@@ -172,6 +173,10 @@ Result<void> ManagerHalf::start(const NodeFile& file, plan::LogStart start) {
   manager.restart_grace = parts_.settings.restart_grace;
   manager.founding = start == plan::LogStart::found;
   manager.force_new_cluster = start == plan::LogStart::found_anew;
+  const bool is_drill = file.restore && file.restore->status.mode == plan::RestoreMode::drill;
+  manager.drill_since = [since = is_drill ? file.restore->status.since.value() : noted_drill(parts_.dir())] {
+    return since;
+  };
   manager.archive_thread = [this](WorkPool::Job job) { archive_pool_.post(std::move(job)); };
   manager.signed_sizes = [heads = heads_.get()] { return heads->signed_sizes(); };
   acme_ = std::make_shared<acme::AcmeService>(

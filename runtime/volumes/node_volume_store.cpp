@@ -15,6 +15,7 @@
 #include "runtime/system/published.h"
 #include "runtime/volumes/ask_authority.h"
 #include "runtime/volumes/backup/backup_jobs.h"
+#include "runtime/volumes/backup/plain_volumes.h"
 #include "runtime/volumes/cluster_volume_source.h"
 #include "runtime/volumes/local/local_moves.h"
 #include "runtime/volumes/peers/probe_machine.h"
@@ -81,8 +82,10 @@ class DiskVolumeStore final : public NodeVolumeStore {
   VolumePeerClient peers_{options_.credentials};
   LocalMoves moves_{{options_.data_root + "/volumes", volumes(), peers_,
                      [this](const std::string& volume) { return users_of_plain(volume); }}};
+  const PlainVolumeBackups plain_{{options_.data_root + "/volumes", backup_scratch_, options_.node_id, volumes(),
+                                   users_, options_.executor.live(), *gate_}};
   std::unique_ptr<VolumePeerServer> server_;  // used by jobs of port_ only
-  WorkPool port_{1}, notes_writer_{1};
+  WorkPool port_{1}, notes_writer_{1}, plain_storer_{1}, plain_fetcher_{1};
   WorkPool streams_{8, WorkPool::Stalls::replaced};
   WorkPool leases_{kLeaseCallsMax, WorkPool::Stalls::kept, {std::chrono::seconds{5}, kLeaseStackBytes}};
   WorkPool user_jobs_{16, WorkPool::Stalls::replaced};
@@ -101,7 +104,8 @@ void DiskVolumeStore::stop() {
   user_lanes_.wait_until_idle();
   users_.stop();
   pools_.stop();
-  for (WorkPool* pool : {&streams_, &leases_, &user_jobs_, &notes_writer_}) pool->close();
+  for (WorkPool* pool : {&streams_, &leases_, &user_jobs_, &notes_writer_, &plain_storer_, &plain_fetcher_})
+    pool->close();
 }
 
 // ---- notes ---------------------------------------------------------------------------------------------------------
@@ -118,6 +122,8 @@ VolumeStore::Found DiskVolumeStore::found() {
   }
   for (const std::chrono::hours delay : {std::chrono::hours{0}, std::chrono::hours{25}})
     streams_.post_after(delay, [this] { moves_.remove_leftovers(); });
+  plain_storer_.post([this] { plain_.discard_copy(); });
+  plain_fetcher_.post([this] { plain_.discard_fetch(); });
   return found;
 }
 
@@ -174,8 +180,16 @@ void DiskVolumeStore::run(LocalMoveJob job, OnVolumeBytes on_bytes, Done<void> d
 }
 
 void DiskVolumeStore::run(BackupOrder job, Done<std::string> done) {
-  answer(streams_, std::move(done), [this, job = std::move(job)]() -> Result<std::string> {
-    BackupSite site{backup_scratch_, {}, options_.write_manager_backup, options_.is_drill()};
+  const BackupOrder::Kind kind = job.kind();
+  WorkPool& pool = kind == BackupOrder::PLAIN ? plain_storer_ : kind == BackupOrder::FETCH ? plain_fetcher_ : streams_;
+  answer(pool, std::move(done), [this, job = std::move(job)]() -> Result<std::string> {
+    if (job.kind() == BackupOrder::FETCH) {
+      const Result<void> fetched = plain_.fetch(job);
+      return fetched ? Result<std::string>{std::string{}} : fetched.refusal();
+    }
+    BackupSite site{backup_scratch_, {}, options_.write_manager_backup, {}, options_.is_drill()};
+    if (job.kind() == BackupOrder::PLAIN) return plain_.store(job, std::move(site));
+    if (job.kind() == BackupOrder::CLUSTER && options_.images) site.images = options_.images(*gate_);
     if (job.kind() == BackupOrder::VOLUME) {
       const Result<std::string> folder = pools_.snapshot_folder(job.volume_id(), job.snapshot());
       if (!folder) return folder.refusal();

@@ -9,6 +9,8 @@
 #include <string>
 
 #include "actors/ports/volume_store.h"
+#include "runtime/system/gate.h"
+#include "runtime/volumes/backup/image_backups.h"
 #include "runtime/wire/tls.h"
 
 namespace skein {
@@ -30,6 +32,7 @@ class NodeVolumeStore : public VolumeStore {
     CredentialsSource credentials;
     std::function<Result<void>(const std::string& file)> write_manager_backup;  // any thread, as the next
     std::function<bool()> is_drill;                                             // or an unconfirmed restore
+    std::function<BackupImageSource(const Gate&)> images = {};                  // may be empty
   };
   static std::unique_ptr<NodeVolumeStore> open(Options options);
 

@@ -13,6 +13,7 @@ WantedSandbox task_sandbox(const AssignedTask& task) {
   for (const TaskNetwork& network : task.networks())  // each has a leg on the node's own bridge anyway
     if (network.network_id() != network::kBridge) wanted.networks.push_back(network);
   wanted.node_networks.assign(task.node_networks().begin(), task.node_networks().end());
+  wanted.egress = !task.is_isolated();
   wanted.dns = task.spec().container().dns();
   wanted.since = task.index();
   return wanted;

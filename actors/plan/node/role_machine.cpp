@@ -107,7 +107,7 @@ bool RoleMachine::hear_former_managers(const std::vector<std::string>& working) 
       fmt::format("swarm: the swarm of this backup works; this manager continues as a drill managers={}",
                   fmt::join(working, ",")));
   restore->status.mode = RestoreMode::drill;
-  unsaved_ = true;
+  unsaved_ = drill_due_ = true;
   advance();
   return false;
 }
@@ -164,7 +164,26 @@ void RoleMachine::advance() {
   }
 }
 
+// Tasks that have started with a way out are removed, and the leader starts again as that of a drill.
+void RoleMachine::begin_drill() {
+  suspend([this](const Result<void>&) {
+    perform_all({Kind::remove_tasks}, [this](const Result<void>&) {
+      write(member_.file, [this](const Result<void>& written) {
+        unsaved_ = !written;
+        restart(LogStart::resume, [this](const Result<void>& outcome) {
+          if (!outcome)
+            log(Level::error, fmt::format("swarm: cannot continue as a drill error={:?}", outcome.refusal().text));
+        });
+      });
+    });
+  });
+}
+
 bool RoleMachine::start_next() {
+  if (std::exchange(drill_due_, false) && running_ && !ending_) {
+    begin_drill();
+    return true;
+  }
   if (running_ && unsaved_) {
     store_news();
     return true;

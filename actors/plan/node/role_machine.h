@@ -93,6 +93,7 @@ class RoleMachine {
   void advance();
   void refuse_requests();  // those that wait, and later ones
   bool start_next();
+  void begin_drill();
   void perform(RoleEffect effect, OnResult on_result);
   void perform_all(std::vector<Kind> kinds, const Then& then);  // until one fails
   RoleEffect effect(Kind kind) const;                           // with the current file and certificate
@@ -157,6 +158,7 @@ class RoleMachine {
   bool managing_ = false;     // the manager half
   bool retired_ = false;      // the log is gone, and the manager's certificate is about to be replaced
   bool unsaved_ = false;      // member_.file differs from the disk
+  bool drill_due_ = false;    // an unconfirmed restore has become a drill, and its tasks are not isolated
   bool inspect_due_ = false;  // the log or the certificate may have changed
   bool retry_due_ = false;    // a promotion has failed, and waits for retry()
 };

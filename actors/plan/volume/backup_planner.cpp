@@ -17,7 +17,6 @@ namespace skein::plan {
 namespace {
 
 constexpr std::size_t kShortBackupIdBytes = 8;
-constexpr std::size_t kFailedVolumesNamed = 10;
 
 // The snapshot that was requested for this run; nullptr: none.
 const VolumeSnapshot* snapshot_of_backup_run(const ClusterVolume& state, std::uint64_t run) {
@@ -49,17 +48,6 @@ std::string address_mark(const backup::Repository& repository) {
     return std::to_string(fnv1a(line));
   }
   return {};
-}
-
-// Names the first few, and gives the reason of the first.
-std::string missing_parts_text(const std::vector<backup::Omission>& missing) {
-  if (missing.empty()) return {};
-  std::string text = std::string{backup::kVolumesFailed} + missing[0].what;
-  for (std::size_t i = 1; i < std::min(missing.size(), kFailedVolumesNamed); ++i) text += ", " + missing[i].what;
-  if (missing.size() > kFailedVolumesNamed)
-    text += " and " + std::to_string(missing.size() - kFailedVolumesNamed) + " more";
-  if (missing.size() > 1) text += "; " + missing[0].what;
-  return text + ": " + missing[0].why;
 }
 
 }  // namespace
@@ -129,11 +117,10 @@ class BackupPlanner::Pass {
     order.set_has_existed(kind == BackupOrder::BEGIN &&
                           in_.cluster.backup().opened_with() == address_mark(*repository()));
     for (const std::string& line : repository()->environment(repository()->password)) order.add_environment(line);
+    order.set_node_password(backup::node_password(*in_.secret));
     if (kind == BackupOrder::CLUSTER) {
       order.set_at_ns(run_.volumes_done_ns);
       add_needed_backups(order);
-    } else {
-      order.set_node_password(backup::node_password(*in_.secret));
     }
     out_.orders.emplace(in_.leader_node, std::move(order));
     return report_of(key);
@@ -259,9 +246,9 @@ class BackupPlanner::Pass {
     }
     if (all_done) run_.volumes_done_ns = in_.now.ns;
     run_.attempt_failed = !failed.empty();
-    run_.failure = missing_parts_text(failed);
+    run_.failure = backup::omissions_text(failed);
     if (in_.omitted.empty()) return;
-    run_.failure += (failed.empty() ? "" : "; ") + missing_parts_text(in_.omitted) + "; " + backup::kHowToSkip;
+    run_.failure += (failed.empty() ? "" : "; ") + backup::omissions_text(in_.omitted) + "; " + backup::kHowToSkip;
   }
 
   // A node stores one at a time, because each may need a copy on its disk. Returns whether all are done.

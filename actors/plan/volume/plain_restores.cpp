@@ -14,7 +14,7 @@
 #include "events/domain/backup_scope.h"
 #include "events/domain/local_moves.h"
 #include "events/domain/plain_backups.h"
-#include "events/domain/settings.h"
+#include "events/domain/spec/ways_out.h"
 
 namespace skein::plan {
 namespace {
@@ -116,7 +116,7 @@ class PlainRestoreStep {
     BackupOrder order;
     order.set_key(fmt::format("fetch/{}/{}", restore_.index(), name_));
     order.set_kind(BackupOrder::FETCH);
-    order.set_volume(facts_.is_drill ? name_ + backup::kDrillSuffix : name_);
+    order.set_volume(facts_.is_drill ? name_ + service::kDrillSuffix : name_);
     order.set_snapshot(restore_.backup());
     order.mutable_environment()->Assign(backups.repository.begin(), backups.repository.end());
     if (const auto node = facts_.nodes.find(restore_.node_id()); node != facts_.nodes.end())

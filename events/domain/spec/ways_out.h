@@ -6,6 +6,9 @@
 
 namespace skein::service {
 
+// A drill keeps each plain volume under its name and this, so that it uses none that the machine has.
+inline constexpr const char* kDrillSuffix = ".drill";
+
 // Of the source of a bind mount. A read-only mount does not keep a program from using a socket or a device.
 bool may_contain_socket(const std::string& source);
 // False if the driver passes the output on to a server. One without a name is decided elsewhere, and counts as local.

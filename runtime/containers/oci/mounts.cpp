@@ -16,6 +16,7 @@
 
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/spec/skein_labels.h"
+#include "events/domain/spec/ways_out.h"
 #include "runtime/containers/drivers/built_in_driver.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/oci/etc_files.h"
@@ -244,6 +245,10 @@ class Planner {
       if (*is_built_in) mount.set_volume_driver(kBuiltInVolumeDriver);
     }
     const std::string in_log = name_in_log(mount, typed);
+    const bool is_of_drill = input_.request.task->is_isolated() && !is_other_driver(mount.volume_driver());
+    if (is_of_drill) mount.set_volume_driver(kLocalVolumeDriver);  // no plugin is asked for the name
+    if (is_of_drill && !mount.source().empty() && earlier == input_.earlier.end())
+      mount.mutable_source()->append(service::kDrillSuffix);
     if (auto fine = check_home(mount, in_log); !fine) return fine;
     const bool anonymous = mount.source().empty();
     if (anonymous) mount.set_source(random_hex(64));
@@ -253,7 +258,7 @@ class Planner {
       input_.anonymous_volumes->push_back(mount.source());
     if (!volume) return volume.refusal();
     accept_new_volume(*volume);
-    if (!anonymous && in_log != mount.source()) volumes_.set_home_name(mount.source(), in_log);
+    if (!anonymous && !is_of_drill && in_log != mount.source()) volumes_.set_home_name(mount.source(), in_log);
     const bool fills = !mount.no_copy();
     if (!is_other_driver(volume->driver)) return bind_volume(std::move(mount), volume->mountpoint, fills);
     mount.set_volume_driver(volume->driver);

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <filesystem>
+#include <set>
 #include <system_error>
 
 #include "events/base/ascii.h"
@@ -12,7 +13,6 @@
 #include "runtime/volumes/backup/cluster_backup.h"
 #include "runtime/volumes/backup/outdated_backups.h"
 #include "runtime/volumes/backup/restic.h"
-#include "runtime/volumes/backup/sealed_file.h"
 
 namespace skein {
 namespace {
@@ -21,11 +21,6 @@ constexpr const char* kNodeKeyUser = "skein-nodes";
 constexpr const char* kClusterScratch = "/cluster";
 constexpr std::size_t kForgottenAtOnce = 1000;  // ids in one command line
 constexpr std::size_t kNeededIdDigits = 12;     // all tags are one argument, of at most 128 KiB
-
-std::string restic_text_field(const nlohmann::json& object, const char* name) {
-  if (!object.is_object() || !object.contains(name) || !object[name].is_string()) return {};
-  return object[name].get<std::string>();
-}
 
 // restic tries only 20 keys, and each version of the secret adds one. What fails here is tried again by the next run.
 void remove_older_node_keys(const Restic& as_node, const std::string& listed) {
@@ -68,34 +63,6 @@ Result<std::string> open_repository_to_nodes(const Restic& restic, const BackupO
   return ids;
 }
 
-// "2026-01-02 03:04:05.123456789"
-std::string restic_time(WallTime time) {
-  std::string text = rfc3339(time);
-  std::ranges::replace(text, 'T', ' ');
-  text.pop_back();
-  return text;
-}
-
-// Returns the whole id, which is a digest of the content.
-Result<std::string> store_in_repository(const Restic& restic, const std::string& folder, const std::string& entry,
-                                        const std::string& tags, WallTime date) {
-  ResticCall store{
-      .words = {"backup", "--json", "--host", restic.variable(backup::kHostVariable), "--tag", tags, entry},
-      .is_long = true,
-      .folder = folder};
-  if (date.ns > 0) store.words.push_back("--time=" + restic_time(date));
-  const auto printed = restic.call(store);
-  if (!printed) return printed.refusal();
-  const std::string lines = trimmed(*printed);
-  std::string id = restic_text_field(json_or_null(lines.substr(lines.rfind('\n') + 1)), "snapshot_id");
-  if (!backup::is_snapshot_id(id)) return Refusal{Errc::fault, "restic has not named the snapshot that it has stored"};
-  if (id.size() == 64) return id;
-  const auto found = restic.snapshots({id});
-  if (!found) return found.refusal();
-  if (found->size() != 1) return Refusal{Errc::fault, "restic does not find its snapshot " + id};
-  return found->front().id;
-}
-
 // restic reads a file again unless it has the path that it had in the previous snapshot. So the path is a link.
 Result<std::string> back_up_volume_snapshot(const Restic& restic, const BackupOrder& order, const BackupSite& site) {
   if (order.volume_id().empty() || !std::ranges::all_of(order.volume_id(), is_alphanumeric))
@@ -106,24 +73,32 @@ Result<std::string> back_up_volume_snapshot(const Restic& restic, const BackupOr
   std::filesystem::remove(link, error);
   std::filesystem::create_directory_symlink(site.snapshot, link, error);
   if (error) return Refusal{Errc::fault, "cannot create " + link + ": " + error.message()};
-  auto id = store_in_repository(restic, link, "_data", "volume,name=" + order.volume() + ",id=" + order.volume_id(),
-                                {order.at_ns()});
+  const std::string kind = order.kind() == BackupOrder::PLAIN ? "plain" : "volume";
+  auto id =
+      restic.store(link, {"_data"}, kind + ",name=" + order.volume() + ",id=" + order.volume_id(), {order.at_ns()});
   std::filesystem::remove(link, error);
   return id;
 }
 
+// The images come second, so that those of the services in the manager's backup are among them or are newer.
 Result<std::string> store_manager_backup(const Restic& restic, const BackupOrder& order, const BackupSite& site,
-                                         const std::string& folder) {
-  const std::string plain = folder + "/manager";
-  const std::string name{kClusterBackupFile};
-  if (auto written = site.write_manager_backup(plain); !written) return written.refusal();
-  const auto sealed = seal_file(plain, folder + "/" + name, restic.variable("RESTIC_PASSWORD"), restic.is_stopped);
-  std::error_code ignored;
-  std::filesystem::remove(plain, ignored);
-  if (!sealed) return sealed.refusal();
+                                         const std::string& folder, std::string& missing_images) {
+  std::vector<std::string> files{std::string{kClusterBackupFile}};
+  if (auto written = write_sealed(restic, folder + "/" + files.front(), site.write_manager_backup); !written)
+    return written.refusal();
+  const Result<StoredImages> stored =
+      site.images.list ? store_images(restic, order, site.images, folder) : StoredImages{};
+  if (!stored) return stored.refusal();
+  missing_images = stored->failure;
+  std::set<std::string> needed{order.needed().begin(), order.needed().end()};
+  for (const BackupImage& image : stored->images) needed.insert(image.snapshot);
   std::string tags{kClusterBackupTag};
-  for (const std::string& id : order.needed()) tags.append(",").append(kNeedsTagPrefix).append(id, 0, kNeededIdDigits);
-  return store_in_repository(restic, folder, name, tags, {order.at_ns()});
+  for (const std::string& id : needed) tags.append(",").append(kNeedsTagPrefix).append(id, 0, kNeededIdDigits);
+  if (!stored->images.empty()) {
+    tags.append(",").append(kWithImagesTag);
+    files.emplace_back(kImageListFile);
+  }
+  return restic.store(folder, files, tags, {order.at_ns()});
 }
 
 // They may be of another cluster, or in a repository that was used before this one.
@@ -161,15 +136,15 @@ Result<std::string> back_up_cluster_and_forget(const Restic& restic, const Backu
   std::filesystem::remove_all(folder, error);
   std::filesystem::create_directory(folder, error);
   if (error) return Refusal{Errc::fault, "cannot create " + folder + ": " + error.message()};
-  auto id = store_manager_backup(restic, order, site, folder);
+  std::string missing_images;
+  auto id = store_manager_backup(restic, order, site, folder, missing_images);
   std::filesystem::remove_all(folder, error);
   if (!id) return id;
   if (const Result<void> complete = check_needed_backups(restic, order); !complete)
     return Refusal{Errc::fault, "it is stored, but may be incomplete: " + complete.refusal().text};
-  if (order.keep_ns() <= 0) return id;
-  const auto forgotten = forget_outdated(restic, *id, order);
-  if (forgotten) return id;
-  return Refusal{Errc::fault, "it is stored, but older backups cannot be removed: " + forgotten.refusal().text};
+  if (const auto forgotten = order.keep_ns() > 0 ? forget_outdated(restic, *id, order) : Result<void>{}; !forgotten)
+    return Refusal{Errc::fault, "it is stored, but older backups cannot be removed: " + forgotten.refusal().text};
+  return missing_images.empty() ? id : Refusal{Errc::not_found, missing_images};
 }
 
 }  // namespace
@@ -189,6 +164,7 @@ Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite&
     case BackupOrder::BEGIN:
       return open_repository_to_nodes(restic, order);
     case BackupOrder::VOLUME:
+    case BackupOrder::PLAIN:
       return back_up_volume_snapshot(restic, order, site);
     case BackupOrder::CLUSTER:
       if (!site.write_manager_backup) return Refusal{Errc::failed_precondition, "this node is not a manager"};
@@ -209,11 +185,17 @@ Result<void> restore_volume_backup(const std::vector<std::string>& repository, c
   if (repository.empty()) return Refusal{Errc::unavailable, "the repository is not open to this node yet"};
   const Restic restic{repository, scratch, [&gate] { return gate.is_closed(); }};
   if (const auto answers = restic.call({.words = {"cat", "config", "--no-lock"}}); !answers) return answers.refusal();
-  const auto restored = restic.call({.words = {"restore", "--no-lock", "--target", folder, id}, .is_long = true});
+  ResticCall restoring{.words = {"restore", "--no-lock", "--target", folder, id}, .is_long = true};
+  const auto help = restic.call({.words = {"restore", "--help"}});
+  const bool keeps_holes = help && help->contains("--sparse");  // from restic 0.15 on
+  if (keeps_holes) restoring.words.emplace_back("--sparse");
+  const auto restored = restic.call(restoring);
   if (!restored && restored.refusal().text.find("no space left on device") != std::string::npos)
-    return Refusal{Errc::fault,
-                   "no space left on device: the backup needs a larger `size` of the volume, or more room on its node. "
-                   "Sparse files need their full size"};
+    return Refusal{
+        Errc::fault,
+        std::string{
+            "no space left on device: the backup needs a larger `size` of the volume, or more room on its node"} +
+            (keeps_holes ? "" : ". With this restic, sparse files need their full size")};
   if (!restored) return restored.refusal();
   std::error_code ignored;
   if (!std::filesystem::is_directory(std::filesystem::symlink_status(folder + "/_data", ignored)))

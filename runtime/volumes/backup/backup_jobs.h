@@ -10,14 +10,16 @@
 #include "events/base/result.h"
 #include "events/proto/volume_orders.pb.h"
 #include "runtime/system/gate.h"
+#include "runtime/volumes/backup/image_backups.h"
 
 namespace skein {
 
 struct BackupSite {
   // Always the same folder on a node, on its disk; it is created. It keeps restic's cache between jobs.
   std::string scratch;
-  std::string snapshot;  // with VOLUME: the snapshot's folder, which contains `_data`
+  std::string snapshot;  // with VOLUME and PLAIN: the folder that contains `_data`
   std::function<Result<void>(const std::string& file)> write_manager_backup;  // with CLUSTER; `file` does not exist
+  BackupImageSource images = {};                                              // with CLUSTER
   bool is_drill = false;  // or an unconfirmed restore: only OPEN is carried out
 };
 

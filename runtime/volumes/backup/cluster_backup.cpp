@@ -44,19 +44,33 @@ Result<ResticSnapshot> choose_cluster_backup(const std::vector<ResticSnapshot>& 
 
 }  // namespace
 
+Result<void> write_sealed(const Restic& restic, const std::string& file,
+                          const std::function<Result<void>(const std::string& file)>& write) {
+  const std::string plain = file + ".plain";
+  Result<void> done = write(plain);
+  if (done) done = seal_file(plain, file, restic.variable("RESTIC_PASSWORD"), restic.is_stopped);
+  ::unlink(plain.c_str());
+  return done;
+}
+
+Result<void> fetch_sealed(const Restic& restic, const std::string& snapshot, std::string_view name,
+                          const std::string& file) {
+  const std::string sealed = file + ".sealed";
+  const auto fetched = restic.call(
+      {.words = {"dump", "--no-lock", snapshot, "/" + std::string{name}}, .is_long = true, .output_file = sealed});
+  Result<void> opened = fetched ? unseal_file(sealed, file, restic.variable("RESTIC_PASSWORD"), restic.is_stopped)
+                                : Result<void>{fetched.refusal()};
+  ::unlink(sealed.c_str());
+  return opened;
+}
+
 Result<ResticSnapshot> fetch_cluster_backup(const Restic& restic, const std::string& id, const std::string& file) {
   if (const auto answers = restic.call({.words = {"cat", "config", "--no-lock"}}); !answers) return answers.refusal();
   const auto all = restic.snapshots({"--tag", std::string{kClusterBackupTag}});
   if (!all) return all.refusal();
   auto chosen = choose_cluster_backup(*all, id);
   if (!chosen) return chosen;
-  const std::string sealed = file + ".sealed";
-  const auto fetched = restic.call({.words = {"dump", "--no-lock", chosen->id, "/" + std::string{kClusterBackupFile}},
-                                    .is_long = true,
-                                    .output_file = sealed});
-  const Result<void> opened = fetched ? unseal_file(sealed, file, restic.variable("RESTIC_PASSWORD"), restic.is_stopped)
-                                      : Result<void>{fetched.refusal()};
-  ::unlink(sealed.c_str());
+  const Result<void> opened = fetch_sealed(restic, chosen->id, kClusterBackupFile, file);
   if (opened) return chosen;
   return Refusal{opened.refusal().code, "backup " + chosen->id.substr(0, 8) + " cannot be read: " +
                                             opened.refusal().text + "; --backup ID chooses another one"};

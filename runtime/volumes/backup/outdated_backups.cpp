@@ -7,6 +7,7 @@
 
 #include "events/base/clock_jump.h"
 #include "runtime/volumes/backup/cluster_backup.h"
+#include "runtime/volumes/backup/image_backups.h"
 
 namespace skein {
 
@@ -33,9 +34,11 @@ std::vector<std::string> outdated_backups(const std::vector<ResticSnapshot>& sna
   std::vector<std::string> ids;
   for (const ResticSnapshot& each : snapshots) {
     if (each.at > oldest_needed) break;
-    std::set<std::string> tags = each.tags;
-    std::erase_if(tags, [](const std::string& tag) { return tag.starts_with(kNeedsTagPrefix); });
-    std::vector<const ResticSnapshot*>& same = newest[tags];
+    if (each.tags.contains(std::string{kImageBackupTag})) {
+      ids.push_back(each.id);
+      continue;
+    }
+    std::vector<const ResticSnapshot*>& same = newest[each.tags.contains(cluster) ? std::set{cluster} : each.tags];
     if (!same.empty() && same.front()->at < each.at)
       for (const ResticSnapshot* before : std::exchange(same, {})) ids.push_back(before->id);
     same.push_back(&each);

@@ -104,6 +104,14 @@ Result<int> await_restic(pid_t pid, bool is_long, const std::function<bool()>& i
   return code;
 }
 
+// "2026-01-02 03:04:05.123456789"
+std::string restic_time(WallTime time) {
+  std::string text = rfc3339(time);
+  std::ranges::replace(text, 'T', ' ');
+  text.pop_back();
+  return text;
+}
+
 // restic has exit codes for these cases only from 0.17 on.
 Refusal restic_refusal(int code, const std::string& errors, const std::vector<std::string>& environment) {
   const auto says = [&](const char* words) { return errors.find(words) != std::string::npos; };
@@ -153,6 +161,11 @@ Result<ProcessSpec> restic_process(const Restic& restic, const ResticCall& what)
 }
 
 }  // namespace
+
+std::string restic_text_field(const nlohmann::json& object, const char* name) {
+  if (!object.is_object() || !object.contains(name) || !object[name].is_string()) return {};
+  return object[name].get<std::string>();
+}
 
 std::string without_repository_secrets(std::string text, const std::vector<std::string>& environment) {
   for (const std::string_view line : environment) {
@@ -210,6 +223,25 @@ Result<std::string> Restic::call(const ResticCall& what) const {
   return what.output_file.empty() ? start_of_restic_output(out.get(), kResticOutputBytesMax) : std::string{};
 }
 
+Result<std::string> Restic::store(const std::string& folder, const std::vector<std::string>& entries,
+                                  const std::string& tags, WallTime date) const {
+  ResticCall storing{.words = {"backup", "--json", "--host", variable(backup::kHostVariable), "--tag", tags},
+                     .is_long = true,
+                     .folder = folder};
+  storing.words.append_range(entries);
+  if (date.ns > 0) storing.words.push_back("--time=" + restic_time(date));
+  const auto printed = call(storing);
+  if (!printed) return printed.refusal();
+  const std::string lines = trimmed(*printed);
+  std::string id = restic_text_field(json_or_null(lines.substr(lines.rfind('\n') + 1)), "snapshot_id");
+  if (!backup::is_snapshot_id(id)) return Refusal{Errc::fault, "restic has not named the snapshot that it has stored"};
+  if (id.size() == 64) return id;
+  const auto found = snapshots({id});
+  if (!found) return found.refusal();
+  if (found->size() != 1) return Refusal{Errc::fault, "restic does not find its snapshot " + id};
+  return found->front().id;
+}
+
 Result<std::vector<ResticSnapshot>> Restic::snapshots(const std::vector<std::string>& filter) const {
   ResticCall listing{.words = {"snapshots", "--json", "--no-lock"}, .is_long = true};
   listing.words.insert(listing.words.end(), filter.begin(), filter.end());
@@ -219,10 +251,7 @@ Result<std::vector<ResticSnapshot>> Restic::snapshots(const std::vector<std::str
   if (!listed) return Refusal{Errc::fault, "restic's list of snapshots cannot be read: " + listed.refusal().text};
   std::vector<ResticSnapshot> found;
   for (const nlohmann::json& each : *listed) {
-    const auto field = [&](const char* name) {
-      return each.is_object() && each.contains(name) && each[name].is_string() ? each[name].get<std::string>()
-                                                                               : std::string{};
-    };
+    const auto field = [&each](const char* name) { return restic_text_field(each, name); };
     const auto at = parse_rfc3339(field("time"));
     if (!at || !backup::is_snapshot_id(field("id"))) continue;
     found.push_back({field("id"), field("hostname"), *at, {}});

@@ -5,6 +5,7 @@
 // Errors: not_found if there is no repository; forbidden if the password does not open it; otherwise fault.
 #pragma once
 #include <functional>
+#include <nlohmann/json_fwd.hpp>
 #include <set>
 #include <string>
 #include <string_view>
@@ -39,10 +40,14 @@ struct Restic {
   Restic with_password(const std::string& password) const;
 
   Result<std::string> call(const ResticCall& what) const;
+  // Backs up `entries` of `folder`. Returns the snapshot's whole id, which is a digest of the content.
+  Result<std::string> store(const std::string& folder, const std::vector<std::string>& entries, const std::string& tags,
+                            WallTime date) const;
   // `filter`: arguments of `restic snapshots`. The oldest is first.
   Result<std::vector<ResticSnapshot>> snapshots(const std::vector<std::string>& filter) const;
 };
 
+std::string restic_text_field(const nlohmann::json& object, const char* name);  // empty: it has none
 // `text` without the secret values of `environment`, and without the passwords in its URLs.
 std::string without_repository_secrets(std::string text, const std::vector<std::string>& environment);
 
