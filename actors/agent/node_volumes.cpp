@@ -141,6 +141,7 @@ NodeVolumes::Kept* NodeVolumes::named(const std::string& name) {
 }
 
 void NodeVolumes::set_orders(const VolumeOrders& orders) {
+  if (orders.has_places()) return store_.set_places(orders.places());
   has_orders_ = true;
   std::set<std::string> ordered;
   for (const VolumeOrder& order : orders.volumes()) {
@@ -196,6 +197,7 @@ void NodeVolumes::step(Kept& kept) {
   run_jobs(kept, step);
   set_port_user(id, kept.keeper.needs_port());
   if (step.report.error().empty() && kept.keeper.needs_port()) step.report.set_error(port_retry_.error);
+  step.report.set_name(kept.keeper.pool().name);
   log_changes(kept, step.report);
   if (!same(step.report, kept.report)) {
     kept.report = std::move(step.report);
@@ -376,7 +378,11 @@ void NodeVolumes::follow_port() {
 
 void NodeVolumes::set_session(FromAgentSink to_leader) {
   to_leader_ = std::move(to_leader);
-  if (to_leader_) report(true);
+  if (!to_leader_) return;
+  report(true);
+  store_.watch_holdings([this, post = thread_.post](VolumeHoldings holdings) {
+    post([this, holdings = std::move(holdings)] { report(false, &holdings); });
+  });
 }
 
 void NodeVolumes::report_soon() {
@@ -387,7 +393,7 @@ void NodeVolumes::report_soon() {
   });
 }
 
-void NodeVolumes::report(bool is_complete) {
+void NodeVolumes::report(bool is_complete, const VolumeHoldings* holdings) {
   auto message = std::make_shared<wire::FromAgent>();
   VolumeReports& reports = *message->mutable_volume_reports();
   for (const auto& [index, moved] : moves_)
@@ -404,7 +410,8 @@ void NodeVolumes::report(bool is_complete) {
     if (!is_complete || !report.gone()) *reports.add_volumes() = report;
     if (report.gone()) volumes_.erase(id);
   }
-  if (!to_leader_ || (!is_complete && !rest_differs && reports.volumes().empty())) return;
+  if (holdings != nullptr) *reports.mutable_holdings() = *holdings;
+  if (!to_leader_ || (!is_complete && !rest_differs && reports.volumes().empty() && holdings == nullptr)) return;
   reports.set_complete(is_complete);
   reports.set_wall_ns(clock_.now().ns);
   reports.set_steady_ns(thread_.now_ns());

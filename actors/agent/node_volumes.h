@@ -74,7 +74,7 @@ class NodeVolumes {
   void set_port_user(const std::string& user, bool needs_port);
   void follow_port();
   void report_soon();
-  void report(bool is_complete);
+  void report(bool is_complete, const VolumeHoldings* holdings = nullptr);
 
   const std::string me_;
   VolumeStore& store_;

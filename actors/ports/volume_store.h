@@ -114,6 +114,10 @@ class VolumeStore {
   virtual void serve(std::shared_ptr<VolumeAuthority> authority) = 0;  // null: nothing is served any more
   virtual void listen(bool is_needed, Done<void> done) = 0;            // opens or closes the port for other nodes
 
+  virtual void set_places(VolumePlaces places) = 0;
+  // `on_change` replaces the earlier one. It is called soon, and again whenever the old copies change.
+  virtual void watch_holdings(std::function<void(VolumeHoldings)> on_change) = 0;
+
   virtual void save(VolumeNote note, Done<void> done) = 0;
   virtual void run(PoolJob job, Done<PoolContents> done) = 0;
   virtual void run(std::string volume, VolumeUsersJob job, Done<void> done) = 0;  // by name

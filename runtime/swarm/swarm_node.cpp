@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "events/domain/node_shutdown.h"
+#include "runtime/containers/files/known_volumes.h"
 #include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/swarm/effect_runner.h"
 #include "runtime/swarm/node_addresses.h"
@@ -54,6 +55,7 @@ SwarmNode::SwarmNode(SwarmParts parts, std::vector<FoundContainer> found)
       }},
       effects_{std::make_unique<EffectRunner>(parts_, role_, std::move(found))} {
   parts_.executor.volumes().drivers().built_in().set_notes_folder(volume_notes_folder(parts_.settings.data_root));
+  parts_.executor.volumes().known().set_member_file(parts_.dir() + "/node.json");
   parts_.executor.set_image_fallback(
       [this](const std::string& reference, const std::stop_token& stop) { return fetch_image(reference, stop); });
   parts_.executor.set_image_source(

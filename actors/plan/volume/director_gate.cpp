@@ -77,12 +77,24 @@ class VolumeGate {
         wait(fmt::format("volume {} cannot be created: a cluster has at most {} volumes of the driver skein", each.name,
                          volume::kVolumesMax));
       } else if (volume::names_driver(*each.mount)) {
-        demand(each.name);
-        const std::string& failure = facts_.remembered(each.name).failure;
-        wait(failure.empty() ? fmt::format("volume {} is being created", each.name)
-                             : fmt::format("volume {} cannot be created: {}", each.name, failure));
+        create(each.name);
       }
     }
+  }
+
+  // A log from a backup does not know the volumes that were created later.
+  void create(const std::string& name) {
+    for (const auto& [id, nodes] : facts_.reporters)
+      for (const std::string& node_id : nodes)
+        if (const VolumeReport& report = facts_.nodes.at(node_id).volumes.at(id);
+            report.name() == name && (report.live_epoch() != 0 || !report.known()))
+          return wait(fmt::format("volume {0} has data on {1} that the log does not know, as after a restore of the "
+                                  "cluster; to start without this data: docker volume create --driver skein {0}",
+                                  name, facts_.hostname(node_id)));
+    demand(name);
+    const std::string& failure = facts_.remembered(name).failure;
+    wait(failure.empty() ? fmt::format("volume {} is being created", name)
+                         : fmt::format("volume {} cannot be created: {}", name, failure));
   }
 
   void check_stack() {

@@ -69,6 +69,8 @@ class VolumeMachine final : public VolumeStore, public Executor {
   Found found() override;
   void serve(std::shared_ptr<VolumeAuthority> authority) override { authority_ = std::move(authority); }
   void listen(bool is_needed, VolumeStore::Done<void> done) override;
+  void set_places(VolumePlaces) override {}  // no standalone container runs here
+  void watch_holdings(std::function<void(VolumeHoldings)>) override {}
   void save(VolumeNote note, VolumeStore::Done<void> done) override;
   void run(PoolJob job, VolumeStore::Done<PoolContents> done) override;
   void run(std::string volume, VolumeUsersJob job, VolumeStore::Done<void> done) override;
