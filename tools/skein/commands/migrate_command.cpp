@@ -6,6 +6,7 @@
 #include <ostream>
 
 #include "events/base/nearest_word.h"
+#include "tools/skein/client/cluster_access.h"
 #include "tools/skein/flags/credentials.h"
 #include "tools/skein/flags/hidden_line.h"
 #include "tools/skein/format/json_part.h"
@@ -62,6 +63,12 @@ Result<std::vector<MigrationStep>> make_plan(Session& session, const EngineListi
     return Refusal{Errc::invalid, flags.from + " is this node itself; --from needs the socket of the old engine"};
   MigrationChoice choice = flags.choice;
   if (!session.is_remote) choice.missing_paths = missing_bind_sources(from);
+  if (to->is_manager) {
+    const auto answer = all_of(access_of(session), control::CLUSTER);
+    if (!answer) return answer.refusal();
+    for (const VolumeHome& home : answer->cluster().volumes())
+      if (!home.node_id().empty()) choice.homes.emplace(home.volume(), home.service());
+  }
   return plan_migration(from, *to, choice);
 }
 

@@ -62,6 +62,7 @@ Result<void> read_swarm(EngineClient& engine, EngineListing& listing) {
   if (auto read = read_list(engine, "/nodes", listing.nodes); !read) return read;
   if (auto read = read_list(engine, "/configs", listing.configs); !read) return read;
   if (auto read = read_list(engine, "/secrets", listing.secrets); !read) return read;
+  if (auto read = read_list(engine, "/tasks", listing.tasks); !read) return read;
   return read_list(engine, "/services", listing.services);
 }
 
@@ -72,6 +73,7 @@ Result<EngineListing> list_engine(EngineClient& engine) {
   if (!info) return info.refusal();
   EngineListing out{.id = text_part(*info, "ID"), .hostname = text_part(*info, "Name")};
   const Json& swarm = part(*info, "Swarm");
+  out.node_id = text_part(swarm, "NodeID");
   out.in_swarm = text_part(swarm, "LocalNodeState") == "active";
   out.is_manager = out.in_swarm && part(swarm, "ControlAvailable") == Json(true);
   if (auto read = read_list(engine, "/images/json", out.images); !read) return read.refusal();
@@ -84,6 +86,11 @@ Result<EngineListing> list_engine(EngineClient& engine) {
 }
 
 std::string node_hostname(const Json& node) { return text_part(part(node, "Description"), "Hostname"); }
+
+bool is_plain_volume(const Json& volume) {
+  const std::string driver = text_part(volume, "Driver");
+  return (driver.empty() || driver == "local") && part(volume, "Options").empty();
+}
 
 bool is_of_service(const Json& container) {
   return !text_part(part(container, "Config", "Labels"), "com.docker.swarm.task.id").empty();

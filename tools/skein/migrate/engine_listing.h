@@ -11,17 +11,19 @@ namespace skein::cli {
 
 struct EngineListing {
   std::string id, hostname;  // of the engine
+  std::string node_id{};
   bool in_swarm = false;
   bool is_manager = false;  // if false, the lists of the swarm's objects are empty
   std::vector<Json> images{}, volumes{}, networks{};
   std::vector<Json> containers{};  // as inspected, including those of services; oldest first
-  std::vector<Json> nodes{}, configs{}, secrets{}, services{};
+  std::vector<Json> nodes{}, configs{}, secrets{}, services{}, tasks{};
   std::map<std::string, std::string> network_names{};  // by id; also the swarm's "host" and "bridge", which no list has
 };
 
 Result<EngineListing> list_engine(EngineClient& engine);
 
 std::string node_hostname(const Json& node);
+bool is_plain_volume(const Json& volume);  // its content is a folder of the engine
 // Whether it belongs to a task of a service, which the swarm creates and removes.
 bool is_of_service(const Json& container);
 std::vector<std::string> bind_sources(const Json& container);

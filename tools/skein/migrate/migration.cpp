@@ -57,11 +57,8 @@ Result<void> Migration::carry_out(MigrationStep& step) {
   return create_network(step);
 }
 
-// The service is created even if the owner cannot be set, which managers of release 0.2 refuse.
 Result<void> Migration::create_service(MigrationStep& step) {
-  if (const Result<void> owned = become_owner_of_volumes(session_, step, copied_volumes_); !owned)
-    step.note = "may start on a node without its volumes: " + owned.refusal().text + (step.note.empty() ? "" : "; ") +
-                step.note;
+  if (auto owned = become_owner_of_volumes(session_, step, copied_volumes_); !owned) return owned;
   return cluster_.create(step, {});
 }
 

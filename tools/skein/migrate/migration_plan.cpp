@@ -109,6 +109,14 @@ void refuse_for_cluster(MigrationSteps& steps) {
   }
 }
 
+std::set<std::string> uncopied_volumes(const MigrationChoice& choice, const MigrationSteps& steps) {
+  std::set<std::string> names;
+  if (choice.kinds.empty() || choice.kinds.contains(ObjectKind::volume)) return names;
+  for (const MigrationStep& step : steps)
+    if (step.kind == ObjectKind::volume && step.state != State::there) names.insert(step.name);
+  return names;
+}
+
 void note_unused_files(const MigrationChoice& choice, MigrationSteps& steps) {
   for (MigrationStep& step : steps)
     if (step.kind == ObjectKind::secret && step.state == State::there && choice.given_secrets.contains(step.name))
@@ -154,12 +162,15 @@ Result<std::vector<MigrationStep>> plan_migration(const EngineListing& from, con
   plan_files(engines, ObjectKind::secret, steps);
   plan_containers(engines, choice, steps);
   plan_services(engines, choice.start, steps);
+  plan_service_data(engines, choice, steps);
   if (!choice.keeps_traefik) plan_routes(engines, choice, steps);
   note_unused_files(choice, steps);
   note_newer_images(steps);
   std::ranges::stable_sort(steps, comes_before);
+  const std::set<std::string> uncopied = uncopied_volumes(choice, steps);
   if (auto chosen = Choosing{steps, choice}.run(); !chosen) return chosen.refusal();
   if (!to.is_manager) refuse_for_cluster(steps);
+  refuse_without_data(uncopied, choice, steps);
   return steps;
 }
 

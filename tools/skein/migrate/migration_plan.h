@@ -6,6 +6,7 @@
 #pragma once
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "events/base/result.h"
@@ -23,6 +24,7 @@ struct MigrationChoice {
   TraefikEntries traefik_entries{};       // as the user has stated them
   std::set<std::string> given_secrets{};  // the user has named a file for them
   std::set<std::string> missing_paths{};  // sources of bind mounts that this machine lacks
+  std::set<std::pair<std::string, std::string>> homes{};  // volume and service, of those that have a node here
 };
 
 // Returns the steps in the order in which they must be carried out.

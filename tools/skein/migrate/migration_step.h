@@ -32,6 +32,7 @@ struct MigrationStep {
   std::int64_t bytes = -1;  // size of its content; -1: unknown, or it has none
   Json body{};              // the request that creates it here, in the format of the engine API; null: it exists
   std::string content{};    // of a secret that is made of labels
+  std::string lacks_data{};  // why it is impossible if it is chosen
   std::vector<ObjectName> needs{};
   std::vector<std::string> other_names{};  // other names that may refer to it: tags, ids
   std::vector<std::string> newer_here{};   // for an image: those of its tags that name a newer one on this node

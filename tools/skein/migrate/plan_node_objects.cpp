@@ -28,12 +28,6 @@ std::string marked_volume(const Json& mark) { return text_part(part(mark, "Label
 
 std::int64_t content_size(const Json& volume) { return number_part(part(volume, "UsageData"), "Size"); }
 
-// Its content is a folder of the engine.
-bool is_plain(const Json& volume) {
-  const std::string driver = text_part(volume, "Driver");
-  return (driver.empty() || driver == "local") && part(volume, "Options").empty();
-}
-
 bool runs(const Json& container) { return part(container, "State", "Running") == Json(true); }
 
 // By the name of a volume: the first container that mounts it. Those of a migration do not count.
@@ -60,23 +54,26 @@ struct UsersOfBoth {
 };
 
 // A volume that a container mounts cannot be removed and created again, so only an empty one can get the copy.
+// A copy of files that are being written is of no single instant.
 void check_users(MigrationStep& step, const Json* here, const UsersOfBoth& users) {
   const auto user = users.to.any.find(step.name);
   if (here != nullptr && content_size(*here) != 0 && user != users.to.any.end()) {
-    step.state = State::impossible;
     step.note =
         "the one here is unfinished, and cannot be replaced: remove the container " + user->second + " or its service";
   } else if (const auto writer = users.from.writing.find(step.name); writer != users.from.writing.end()) {
     step.note = "the container " + writer->second + " may write to it during the copy: stop that first";
   } else if (const auto early = users.to.writing.find(step.name); early != users.to.writing.end()) {
-    step.note = "the container " + early->second + " runs with the empty one here: restart it afterwards";
+    step.note = "the container " + early->second + " runs with the empty one here: stop that first";
+  } else {
+    return;
   }
+  step.state = State::impossible;
 }
 
 // True: the volume here is empty, as a service created it before the copy, or an earlier copy was interrupted.
 bool lacks_content(const Json& volume, const Json& here, const EngineListing& to) {
   const std::string name = text_part(volume, "Name");
-  if (!is_plain(here)) return false;  // its size is not known
+  if (!is_plain_volume(here)) return false;  // its size is not known
   const auto is_its_mark = [&](const Json& each) {
     return marked_volume(each) == name &&
            text_part(part(each, "Labels"), kCopiedIntoLabel) == text_part(here, "CreatedAt");
@@ -100,11 +97,11 @@ MigrationStep volume_step(const Json& volume, const EngineListing& to, const Use
   step.if_needed = name.size() == kAnonymousLength && name.find_first_not_of("0123456789abcdef") == std::string::npos;
   step.body = Json{{"Name", name}, {"Driver", "local"}, {"DriverOpts", options}, {"Labels", part(volume, "Labels")}};
   const Json* here = find_named(to.volumes, name);
-  if (here != nullptr && !(is_plain(volume) && lacks_content(volume, *here, to))) {
+  if (here != nullptr && !(is_plain_volume(volume) && lacks_content(volume, *here, to))) {
     step.state = State::there;
-    if (driver == volume::kDriver || (is_plain(volume) && !is_plain(*here)))
+    if (driver == volume::kDriver || (is_plain_volume(volume) && !is_plain_volume(*here)))
       step.note = "its content is not copied, because one of the two is no plain volume";
-    else if (is_plain(volume) && step.bytes >= 0 && content_size(*here) >= 0 && content_size(*here) != step.bytes)
+    else if (is_plain_volume(volume) && step.bytes >= 0 && content_size(*here) >= 0 && content_size(*here) != step.bytes)
       step.note = "the one here has " + decimal_size(content_size(*here), 3) + ", and is not replaced";
   } else if (driver == volume::kDriver) {
     step.state = State::impossible;
@@ -112,7 +109,7 @@ MigrationStep volume_step(const Json& volume, const EngineListing& to, const Use
   } else if (driver != "local") {
     step.state = State::impossible;
     step.note = "its driver \"" + driver + "\" is a plugin that does not list it here";
-  } else if (is_plain(volume)) {
+  } else if (is_plain_volume(volume)) {
     check_users(step, here, users);
   }
   return step;

@@ -26,6 +26,10 @@ void plan_files(const BothEngines& engines, ObjectKind kind, MigrationSteps& int
 void plan_services(const BothEngines& engines, bool start, MigrationSteps& into);
 // After plan_services().
 void plan_routes(const BothEngines& engines, const MigrationChoice& choice, MigrationSteps& into);
+// After plan_volumes() and plan_services(). Sets `lacks_data`, and refuses volumes that are outdated.
+void plan_service_data(const BothEngines& engines, const MigrationChoice& choice, MigrationSteps& steps);
+// For the chosen steps. `uncopied`: the volumes whose content is not here, and that are not chosen.
+void refuse_without_data(const std::set<std::string>& uncopied, const MigrationChoice& choice, MigrationSteps& steps);
 
 // The object with this name; nullptr: none.
 const Json* find_named(const std::vector<Json>& list, const std::string& name, const char* key = "Name");

@@ -2,12 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <map>
 #include <sstream>
 
 #include "events/base/text_encoding.h"
 #include "events/domain/spec/volume_options.h"
 #include "runtime/containers/files/archive_packer.h"
 #include "tools/skein/format/json_part.h"
+#include "tools/skein/migrate/container_definition.h"
 #include "tools/skein/migrate/migration_plan.h"
 #include "tools/skein/migrate/volume_folder.h"
 
@@ -34,6 +37,28 @@ ArchiveSource archive_of(int folder) {
     if (auto added = packer.add(folder, ".", kTarget + 1); !added) return added;
     return packer.finish();
   };
+}
+
+// When each container that may write to the volume last started, by id. Refused: one of them runs.
+Result<std::map<std::string, std::string>> stopped_writers(EngineClient& engine, const std::string& volume) {
+  const Json filters{{"volume", Json::array({volume})}};
+  const auto rows = engine.get("/containers/json?all=1&filters=" + percent_encode(dump(filters)));
+  if (!rows) return rows.refusal();
+  std::map<std::string, std::string> starts;
+  for (const Json& row : *rows) {
+    const auto container = engine.get("/containers/" + text_part(row, "Id") + "/json");
+    if (!container && container.refusal().code == Errc::not_found) continue;
+    if (!container) return container.refusal();
+    const auto writes = [&](const Json& mount) {
+      return text_part(mount, "Name") == volume && part(mount, "RW") == Json(true);
+    };
+    if (std::ranges::none_of(part(*container, "Mounts"), writes)) continue;
+    if (part(*container, "State", "Running") == Json(true))
+      return Refusal{Errc::conflict,
+                     "the container " + container_name(*container) + " may write to it: stop that first"};
+    starts[text_part(row, "Id")] = text_part(part(*container, "State"), "StartedAt");
+  }
+  return starts;
 }
 
 }  // namespace
@@ -133,6 +158,8 @@ void VolumeCopy::give_up(const Json& volume) {
 }
 
 Result<void> VolumeCopy::copy_from(const std::string& source, const Json& volume, const Transferred& told) {
+  const auto before = stopped_writers(from_, text_part(volume, "Name"));
+  if (!before) return before.refusal();
   const auto target = here_.hold(volume, true);
   if (!target) return target.refusal();
   const UniqueFd folder = open_volume(from_, socket_, source);
@@ -140,6 +167,10 @@ Result<void> VolumeCopy::copy_from(const std::string& source, const Json& volume
       transfer(folder ? archive_of(folder.get()) : download_of(from_, {.path = archive_path(source, kTarget)}), to_,
                {.method = "PUT", .path = archive_path(*target, "/"), .content_type = "application/x-tar"}, told);
   if (!copied) return copied;
+  const auto after = stopped_writers(from_, text_part(volume, "Name"));
+  if (!after) return after.refusal();
+  if (!std::ranges::includes(*before, *after))
+    return Refusal{Errc::conflict, "a container has run with it during the copy: repeat the command"};
   const Result<void> unmarked = here_.unmark(text_part(volume, "Name"));
   return unmarked ? here_.release(*target) : unmarked;
 }

@@ -2,7 +2,7 @@
 //
 // On each side, a container that is created but never started holds the volume, and an archive of its directory is
 // transferred. The old engine makes the archive, or this process does, if the files are on this machine
-// (volume_folder.h). So the old engine is not disturbed, even if the volume is in use, and nothing is left on it: the
+// (volume_folder.h). A copy fails if a container may have written meanwhile. Nothing is left on the old engine: the
 // container and its empty image are removed afterwards. The container here is created together with the volume, and
 // removed when the copy is complete. So is a marker volume (migration_plan.h). If either is still there, the copy was
 // interrupted, and the next one starts again.

@@ -6,26 +6,25 @@
 #include "events/base/text_encoding.h"
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/volume_homes.h"
-#include "tools/skein/format/json_part.h"
 #include "tools/skein/migrate/cluster_objects.h"
+#include "tools/skein/migrate/engine_listing.h"
 
 namespace skein::cli {
 namespace {
 
-std::set<std::string> volumes_owned_by(const ServiceSpec& spec) {
+// Also those that it only reads, and those that it has no replica for at present.
+std::set<std::string> volumes_followed_by(const MigrationStep& step, const ServiceSpec& spec) {
   std::set<std::string> names;
-  for (std::uint64_t slot = 1; slot <= std::max<std::uint64_t>(spec.replicated().replicas(), 1); ++slot) {
-    const std::size_t before = names.size();
-    for (const service::LocalVolume& volume : service::local_volumes(spec, slot))
-      if (service::owns(spec, volume)) names.insert(volume.name);
-    if (names.size() == before) break;
-  }
+  for (const ObjectName& need : step.needs)
+    if (need.kind == ObjectKind::volume && service::mounts_in_any_slot(spec, need.name) &&
+        !service::has_on_each_node(spec, need.name))
+      names.insert(need.name);
   return names;
 }
 
 bool has_plain_volume(EngineClient& engine, const std::string& name) {
   const Result<Json> volume = engine.get("/volumes/" + percent_encode(name));
-  return volume && text_part(*volume, "Driver") == "local" && part(*volume, "Options").empty();
+  return volume && is_plain_volume(*volume);
 }
 
 }  // namespace
@@ -34,16 +33,22 @@ Result<void> become_owner_of_volumes(Session& session, const MigrationStep& serv
                                      const std::set<std::string>& copied) {
   const Result<ServiceSpec> spec = service_spec_of(service);
   if (!spec) return spec.refusal();
-  const std::set<std::string> owned = volumes_owned_by(*spec);
+  const std::set<std::string> owned = volumes_followed_by(service, *spec);
   if (owned.empty()) return {};
   const auto answer = all_of(access_of(session), control::CLUSTER);
   const auto state = session.client->node_state();
   if (!answer || !state) return answer ? state.refusal() : answer.refusal();
   EngineClient engine = session.engine();
   for (const std::string& name : owned) {
-    const VolumeHome* home = volume_homes::find(answer->cluster(), {name, service.name});
-    const bool has_owner = home != nullptr && !home->node_id().empty();
-    if ((has_owner && !copied.contains(name)) || !has_plain_volume(engine, name)) continue;
+    const bool writes = std::ranges::any_of(spec->task().container().mounts(), [&](const Mount& mount) {
+      return !mount.read_only() && (mount.source() == name || mount.source().contains("{{"));
+    });
+    const auto is_followed = [&](const VolumeHome* home) {
+      return !home->node_id().empty() && (home->service() == service.name ? !copied.contains(name) : !writes);
+    };
+    if (std::ranges::any_of(volume_homes::of_volume(answer->cluster(), name), is_followed) ||
+        !has_plain_volume(engine, name))
+      continue;
     Command command;
     command.mutable_release_volume()->set_volume(name);
     command.mutable_release_volume()->set_service(service.name);
