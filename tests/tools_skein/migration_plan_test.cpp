@@ -83,7 +83,7 @@ TEST_F(MigrationPlanTest, VolumesAreFilledUnlessTheirContentIsHere) {
                                   "volume share: to take over (its content stays where it is: :/srv)"));
 }
 
-TEST_F(MigrationPlanTest, ContainersThatUseAVolumeAreNamed) {
+TEST_F(MigrationPlanTest, AVolumeIsNotCopiedWhileAContainerWritesToIt) {
   from.volumes = list_of(R"([{"Name":"busy","Driver":"local","UsageData":{"Size":9}},
     {"Name":"early","Driver":"local","UsageData":{"Size":9}},{"Name":"half","Driver":"local","UsageData":{"Size":9}},
     {"Name":"read","Driver":"local","UsageData":{"Size":9}}])");
@@ -95,11 +95,78 @@ TEST_F(MigrationPlanTest, ContainersThatUseAVolumeAreNamed) {
     {"Name":"/idle","Mounts":[{"Name":"half","RW":true}]},
     {"Name":"/web","State":{"Running":true},"Mounts":[{"Name":"early","RW":true}]}])");
   choice.kinds = {ObjectKind::volume};
-  EXPECT_THAT(told(), ElementsAre(HasSubstr("busy: to take over (the container db may write"),
-                                  HasSubstr("early: to take over (the container web runs with the empty one"),
+  EXPECT_THAT(told(), ElementsAre(HasSubstr("busy: not possible (the container db may write"),
+                                  HasSubstr("early: not possible (the container web runs with the empty one"),
                                   HasSubstr("half: not possible (the one here is unfinished, and cannot be replaced: "
                                             "remove the container idle"),
                                   "volume read: to take over"));
+}
+
+// The old swarm has two nodes, and a service "db" with the volume "rows".
+struct MigrationDataTest : MigrationPlanTest {
+  MigrationDataTest() {
+    from.node_id = "n1";
+    from.nodes = list_of(R"([{"ID":"n1","Description":{"Hostname":"old1"}},
+      {"ID":"n2","Description":{"Hostname":"old2"}}])");
+    from.services = list_of(R"([{"ID":"s","Spec":{"Name":"db","Mode":{"Replicated":{"Replicas":1}},"TaskTemplate":{
+      "ContainerSpec":{"Image":"db","Mounts":[{"Type":"volume","Source":"rows","Target":"/rows"}]}}}}])");
+  }
+  void add_task(const char* node, const char* state, int slot = 1) {
+    from.tasks.push_back({{"ServiceID", "s"},
+                          {"NodeID", node},
+                          {"Slot", slot},
+                          {"CreatedAt", std::to_string(from.tasks.size())},
+                          {"Status", {{"State", state}, {"ContainerStatus", {{"ContainerID", "c"}}}}}});
+  }
+  static std::vector<Json> rows(int size = 9, const char* name = "rows") {
+    return {Json{{"Name", name}, {"Driver", "local"}, {"UsageData", {{"Size", size}}}}};
+  }
+};
+
+TEST_F(MigrationDataTest, AServiceWaitsUntilItsWriterHasStoppedAndItsVolumeIsHere) {
+  add_task("n2", "running");
+  EXPECT_THAT(told(), ElementsAre("service db: not possible (its task on old2 writes to volume rows: stop that first)"));
+  from.tasks[0]["Status"]["State"] = "shutdown";
+  EXPECT_THAT(told(), ElementsAre(HasSubstr("db: not possible (volume rows is on old2: take it over with the socket")));
+  choice.homes = {{"rows", "db"}};
+  EXPECT_THAT(told(), ElementsAre("service db: to take over"));
+  choice.homes.clear();
+  to.volumes = rows();
+  EXPECT_THAT(told(), ElementsAre("service db: to take over"));
+}
+
+TEST_F(MigrationDataTest, WhatAnEarlierTaskHasLeftOnTheOldEngineIsNotTheData) {
+  from.volumes = rows();
+  add_task("n1", "shutdown");
+  EXPECT_THAT(told(), ElementsAre("volume rows: to take over", "service db: to take over"));
+  add_task("n2", "shutdown");
+  EXPECT_THAT(told(), ElementsAre("volume rows: not possible (the service db has its data on old2)",
+                                  HasSubstr("db: not possible (volume rows is on old2")));
+}
+
+TEST_F(MigrationDataTest, WithoutTasksTheDataMayBeOnAnyNode) {
+  EXPECT_THAT(told(), ElementsAre(HasSubstr("not possible (volume rows may be on another node")));
+  from.volumes = rows(0);
+  EXPECT_THAT(told().back(), HasSubstr("not possible (volume rows may be on another node"));
+  from.nodes.pop_back();
+  EXPECT_EQ(told().back(), "service db: to take over");
+}
+
+TEST_F(MigrationDataTest, AServiceDoesNotComeWithoutItsVolume) {
+  from.volumes = rows();
+  choice.kinds = {ObjectKind::service};
+  EXPECT_THAT(told(), ElementsAre(HasSubstr("db: not possible (needs the volume rows, which is not here")));
+  from.services[0]["Spec"]["Labels"] = {{"skein.volumes", "disposable"}};
+  EXPECT_THAT(told(), ElementsAre("service db: to take over"));
+}
+
+TEST_F(MigrationDataTest, EachSlotNeedsItsVolume) {
+  from.services[0]["Spec"]["TaskTemplate"]["ContainerSpec"]["Mounts"][0]["Source"] = "rows-{{.Task.Slot}}";
+  from.volumes = rows(9, "rows-1");
+  add_task("n1", "shutdown");
+  add_task("n2", "shutdown", 2);
+  choice.names = {"db"};
+  EXPECT_THAT(told(), ElementsAre("volume rows-1: to take over", HasSubstr("not possible (volume rows-2 is on old2")));
 }
 
 TEST_F(MigrationPlanTest, AFileForASecretThatIsHereIsNotUsed) {

@@ -55,20 +55,31 @@ void KnownVolumes::put(const VolumePlace& place, bool is_change) {
   if (place.index() > newer->second.index() || (is_change && place.index() != before.index())) newer_.erase(newer);
 }
 
+void KnownVolumes::note_newer_data(const std::map<std::string, ByService>& before) {
+  for (const auto& [volume, by_service] : before)
+    for (const auto& [service, place] : by_service) {
+      if (place.node_id() != node_id_) continue;
+      const Places now = find(volume);
+      if (!now.here && now.elsewhere && now.elsewhere->index() < place.index()) newer_[volume] = place;
+    }
+}
+
 void KnownVolumes::note_older_data(const std::string& volume) {
   const Places places = find(volume);
   if (places.here || !places.elsewhere || places.elsewhere->service().empty()) return;
-  const bool is_newest = !places.newer || places.newer->index() < places.elsewhere->index();
+  const auto newer = newer_.find(volume);
+  const bool is_newest = newer == newer_.end() || newer->second.index() < places.elsewhere->index();
   if (is_newest && has_data_(volume)) newer_[volume] = *places.elsewhere;
 }
 
 void KnownVolumes::apply(const VolumePlaces& told) {
   const MutexLock lock{mutex_};
   if (told.digest() == digest_ || (!told.complete() && told.base_digest() != digest_)) return;
-  if (told.complete()) places_.clear();
+  const auto before = told.complete() ? std::exchange(places_, {}) : decltype(places_){};
   for (const VolumePlace& place : told.removed())
     if (places_[place.volume()].erase(place.service()); places_[place.volume()].empty()) places_.erase(place.volume());
   for (const VolumePlace& place : told.places()) put(place, !told.complete());
+  note_newer_data(before);
   for (const VolumePlace& place : told.places()) note_older_data(place.volume());
   digest_ = told.digest();
   is_saved_ = false;
@@ -101,7 +112,10 @@ VolumeHoldings KnownVolumes::holdings() const {
 
 KnownVolumes::Places KnownVolumes::find(const std::string& volume) const {
   Places places;
-  if (const auto newer = newer_.find(volume); newer != newer_.end()) places.newer = newer->second;
+  if (const auto newer = newer_.find(volume); newer != newer_.end()) {
+    places.has_newer_here = newer->second.node_id() == node_id_;
+    if (!places.has_newer_here) places.newer = newer->second;
+  }
   const auto found = places_.find(volume);
   if (found == places_.end()) return places;
   for (const auto& [service, place] : found->second) {

@@ -1,7 +1,7 @@
 // KnownVolumes: where the log has the data of volumes, as the leader last told this node.
 //
-// It is stored in one file, so that it is known after a restart without a leader. It also keeps the places elsewhere
-// of volumes of which this node has older data, because a log that is restored from a backup may not know them.
+// It is stored in one file, so that it is known after a restart without a leader. A log that is restored from a
+// backup may name an older place, so the newest place of each volume that this node has is kept, too.
 // Threads: any.
 #pragma once
 #include <cstdint>
@@ -32,6 +32,7 @@ class KnownVolumes {
   // The newest of each kind. A volume of the driver `skein` is elsewhere, also on its owner.
   struct Places {
     std::optional<VolumePlace> here, needed_here, elsewhere, newer;
+    bool has_newer_here = false;  // the log has gone back to a place from before the data came here
   };
   Places places_of(const std::string& volume) const;
   void accept_older_data(const std::string& volume);  // forgets `newer`
@@ -43,6 +44,7 @@ class KnownVolumes {
   using ByService = std::map<std::string, VolumePlace>;
 
   void put(const VolumePlace& place, bool is_change) REQUIRES(mutex_);
+  void note_newer_data(const std::map<std::string, ByService>& before) REQUIRES(mutex_);
   void note_older_data(const std::string& volume) REQUIRES(mutex_);
   Places find(const std::string& volume) const REQUIRES(mutex_);
 

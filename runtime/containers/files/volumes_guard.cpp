@@ -5,6 +5,7 @@
 
 #include "events/base/files.h"
 #include "runtime/containers/drivers/built_in_driver.h"
+#include "runtime/containers/drivers/driver_volumes.h"
 #include "runtime/containers/files/known_volumes.h"
 #include "runtime/containers/files/volume_disks.h"
 #include "runtime/containers/files/volumes.h"
@@ -35,6 +36,8 @@ Result<void> Volumes::check_home(const VolumeOnNode& home) const {
   const bool exists = volume && volume->driver != kBuiltInVolumeDriver && !is_placeholder(home.name);
   if (!home.elsewhere.empty()) {
     if (exists) return {};
+    const ResourceLock lock = claims_.lock({NodeResource::Kind::volume, home.name});
+    if (const DriverVolumes::Found of_plugin = others_->look_up(home.name); of_plugin && *of_plugin) return {};
     return Refusal{Errc::conflict, fmt::format("volume {0} is on {1}; to use an empty one on this node, type here: "
                                                "docker volume create {0}",
                                                home.name, home.elsewhere)};
@@ -89,7 +92,8 @@ std::string Volumes::home_name(const std::string& name) const {
 }
 
 bool Volumes::is_owned(const std::string& name) const {
-  return known_->places_of(name).here || known_->places_of(home_name(name)).here;
+  const KnownVolumes::Places places = known_->places_of(name);
+  return places.here || places.has_newer_here || known_->places_of(home_name(name)).here;
 }
 
 // Removing a placeholder, or a volume with mount options, deletes none of the service's data.

@@ -131,7 +131,7 @@ class RestoredVolumesTest(RestoreSteps):
                 manager.skein("volume", "move", name, host.name)
                 self.inside(host, name, "echo %s >>/data/rows" % host.name)
         wait_until(lambda: "plain" not in second.docker("volume", "ls", "-q").split(), "it is set aside")
-        first.docker("run", "--rm", "-v", "plain:/data", shell_image.NAME, "true")
+        first.docker("run", "--rm", "-v", "plain:/data", shell_image.NAME, "true", status=125)
         self.restore_elsewhere(first, second, third)
 
         for target in (second, third):
@@ -141,6 +141,35 @@ class RestoredVolumesTest(RestoreSteps):
         self.manager.skein("volume", "failover", "--yes", "copied")
         for name in MOUNTS:
             self.assertEqual(self.inside(third, name, "cat /data/rows").split(), ["kept", second.name, third.name])
+
+    def test_volumes_that_were_released_or_created_since_the_backup(self):
+        manager, first, second = self.begin(workers=2)
+        manager.docker("node", "update", "--availability", "pause", second.name)
+        self.create("plain", "--constraint", "node.role==worker")
+        self.inside(first, "plain", "echo old >/data/rows")
+        wait_until(lambda: first.name in manager.skein("volume", "owners"), "the home is logged")
+        manager.skein("backup", self.backup)
+        manager.docker("node", "update", "--availability", "active", second.name)
+        manager.skein("volume", "release", "--node", second.name, "plain")
+        manager.docker("service", "update", "--detach", "--force", "--no-resolve-image", "plain")
+        later = {"later": "src=later,dst=/data", "copied": MOUNTS["copied"]}
+        for name, mount in later.items():
+            self.create(name, "--constraint", "node.hostname==" + second.name, mount=mount)
+        for name in ("plain", *later):
+            self.inside(second, name, "echo new >/data/rows")
+        wait_until(lambda: "later" in manager.skein("volume", "owners"), "the home is logged")
+        self.restore_elsewhere(first, second)
+
+        self.says("plain", "has newer data on " + second.name)
+        wait_until(lambda: "later" in self.manager.skein("volume", "owners"), "the node has told of it")
+        wait_until(lambda: not second.docker("ps", "-aq"), "the tasks that the log does not know are gone")
+        second.docker("volume", "prune", "--all", "--force")
+        self.manager.skein("volume", "release", "--node", second.name, "plain")
+        for name, mount in later.items():
+            self.create(name, mount=mount)
+        self.says("copied", "has data on %s that the log does not know" % second.name)
+        for name in ("plain", "later"):
+            self.assertEqual(self.inside(second, name, "cat /data/rows"), "new")
 
     def test_a_manager_on_another_machine_lacks_its_plain_volumes(self):
         (old,) = self.begin(workers=0)
@@ -175,11 +204,11 @@ class RestoredVolumesTest(RestoreSteps):
         node.start()
         self.says("plain", "has lost its folder on this node")
         self.assertEqual(node.docker("volume", "ls", "-q"), "")
-        node.docker("run", "--rm", "--network", "none", "-v", "plain:/data", shell_image.NAME, "true")
+        node.docker("run", "--rm", "--network", "none", "-v", "plain:/data", shell_image.NAME, "true", status=125)
+        self.assertIn("has lost its folder on this node", node.stderr)
         self.create("cache", "--label", "skein.volumes=disposable", mount=MOUNTS["plain"])
-        node.wait_running("cache", 1)
+        self.says("cache", "has lost its folder on this node")
         node.docker("service", "rm", "cache")
-        wait_until(lambda: not node.docker("ps", "-q"), "its task has stopped")
         node.docker("node", "update", "--availability", "active", other.name)
         node.skein("volume", "move", "plain", other.name, status=1)
         self.assertIn("has lost its folder on " + node.name, node.stderr)
@@ -187,7 +216,7 @@ class RestoredVolumesTest(RestoreSteps):
         self.create("second", mount=MOUNTS["plain"])
         self.says("second", "has lost its folder on this node")
         node.docker("service", "rm", "second")
-        os.rename(volumes + "/plain", node.home + "/placeholder")  # in one step: each attempt of the task writes there
+        os.makedirs(volumes, exist_ok=True)
         os.rename(node.home + "/unmounted/plain", volumes + "/plain")
         self.assertEqual(self.inside(node, "plain", "cat /data/rows"), "kept")
         self.starts_anew_after_its_removal(node)

@@ -1,4 +1,4 @@
-"""Commands for a volume of the driver `skein` do not give up data that is current or in use."""
+"""Commands do not give up the data of a volume that is current or in use, nor put an empty one in its place."""
 import glob
 import os
 import subprocess
@@ -20,6 +20,42 @@ class VolumeGuardsTest(unittest.TestCase):
         for host in hosts:
             shell_image.load(host)
         return hosts
+
+    def test_an_owned_volume_is_neither_created_empty_nor_removed_in_passing(self):
+        manager, worker = self.begin(workers=1)
+        manager.docker("volume", "create", "-d", "skein", "-o", "copies=1", "-o", "size=256M", "copied")
+        manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", "db", "--constraint",
+                       "node.role==manager", "--stop-grace-period", "0s", "--mount", "src=data,dst=/data",
+                       shell_image.NAME, "sh", "-c", "echo row >>/data/rows; exec sleep 1000")
+        wait_until(lambda: manager.name in manager.skein("volume", "owners"), "the home is logged")
+        manager.docker("service", "scale", "--detach", "db=2", status=1)
+        self.assertIn("skein volume release --service db data", manager.stderr)
+        manager.docker("service", "scale", "--detach", "db=0")
+        wait_until(lambda: not manager.docker("ps", "-aq"), "its container is gone")
+
+        self.assertEqual(manager.http("POST", "/v1.41/volumes/prune")[0], 200)
+        manager.skein("system", "prune", "--volumes", "--force")
+        self.assertEqual(manager.docker("volume", "ls", "-q", "--filter", "dangling=true"), "")
+        manager.docker("volume", "rm", "--force", "data", status=1)
+        self.assertIn("service db owns it on " + manager.name, manager.stderr)
+
+        manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", "dump", "--mode", "global-job",
+                       "--mount", "src=data,dst=/data,readonly", shell_image.NAME, "cat", "/data/rows")
+        wait_until(lambda: "data is on " + manager.name in manager.docker("service", "ps", "--no-trunc", "dump"),
+                   "the worker rejects its task")
+        wait_until(lambda: manager.docker("service", "logs", "--raw", "dump") == "row", "the manager has run its task")
+        manager.docker("service", "rm", "dump")
+        worker.docker("volume", "create", "--label", "com.docker.compose.volume=data", "data", status=1)
+
+        manager.stop()
+        worker.stop()
+        worker.start()
+        for name, text in (("data", "is on " + manager.name), ("copied", "has no node yet")):
+            worker.docker("run", "--rm", "--network", "none", "-v", name + ":/v", shell_image.NAME, "true", status=125)
+            self.assertIn(text, worker.stderr)
+        self.assertEqual(worker.docker("volume", "ls", "-q"), "")
+        worker.docker("swarm", "leave")
+        worker.docker("run", "--rm", "--network", "none", "-v", "data:/v", shell_image.NAME, "true")
 
     def test_a_manual_failover_takes_no_data_of_an_earlier_owner(self):
         manager, first, second = self.begin(workers=2)

@@ -2,6 +2,7 @@
 import concurrent.futures
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -118,10 +119,13 @@ class VolumeMoveTest(unittest.TestCase):
                    self.shown)
         self.other.stop()
         self.other.start().docker("volume", "prune", "--all", "--force")
+        wait_until(lambda: re.search(r"data.moved-away +%s +no" % self.home.name, self.home.skein("volume", "owners")),
+                   lambda: self.home.skein("volume", "owners"))
         self.assertIn("data.moved-away", self.home.docker("volume", "prune", "--all", "--force"))
         self.home.docker("service", "scale", "--detach", "db=1")
         self.has_every_row(self.other)
         self.home.docker("service", "rm", "db")
+        self.home.skein("volume", "release", "data")
         wait_until(lambda: "data" in self.other.docker("volume", "prune", "--all", "--force").split(), "it is pruned")
 
     def test_a_drain_and_a_command_move_both_volumes_and_overwrite_nothing(self):

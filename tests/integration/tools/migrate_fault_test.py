@@ -1,5 +1,6 @@
 """A migration whose copy of a volume fails or is killed is completed by the same command."""
 import os
+import signal
 import struct
 import subprocess
 import unittest
@@ -57,6 +58,24 @@ class MigrateFaultTest(unittest.TestCase):
         os.remove(file.name)
         wait_until(lambda: self.new.docker("system", "prune", "-f") and not self.new.docker("ps", "-aq"), "the prune")
 
+    def test_a_copy_does_not_count_if_a_container_has_run_meanwhile(self):
+        with open(self.folder(self.old) + "/zz", "wb") as file:
+            file.truncate(1 << 30)
+        with subprocess.Popen([binary("skein"), "-H", "unix://%s/control.sock" % self.new.exec_root, *self.words],
+                              stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as client:
+            wait_until(lambda: os.path.exists(self.new.data_root + "/volumes/skein-migrate.rows"), "the copy begins")
+            client.send_signal(signal.SIGSTOP)
+            try:
+                self.old.docker("run", "--network", "none", "--name", "late", "-v", "rows:/data", shell_image.NAME,
+                                "touch", "/data/late")
+            finally:
+                client.send_signal(signal.SIGCONT)
+            self.assertIn("a container has run with it during the copy", client.communicate(timeout=120)[0])
+        os.remove(file.name)
+        self.old.docker("rm", "late")
+        self.assertEqual(self.new.docker("volume", "ls", "-q"), "")
+        self.expect_completed()
+
     def test_a_prune_leaves_half_a_volume_unfinished(self):
         self.kill_during_the_copy()
         self.expect_completed()
@@ -90,13 +109,14 @@ class MigrateFaultTest(unittest.TestCase):
 
     def test_a_service_starts_on_the_node_that_got_its_volume(self):
         self.old.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
-        self.old.docker("service", "create", "-d", "--no-resolve-image", "--name", "store", "--mount",
-                        "src=rows,dst=/data", shell_image.NAME, "sleep", "600")
+        self.old.docker("service", "create", "-d", "--no-resolve-image", "--name", "store", "--replicas", "0",
+                        "--mount", "src=rows,dst=/data", shell_image.NAME, "sleep", "600")
         manager, worker = self.lab.swarm(workers=1)
         shell_image.load(worker)
         manager.create("busy", "--constraint", "node.role==manager")
         manager.wait_running("busy", 1)
         manager.skein(*self.words, "store")
+        manager.docker("service", "scale", "--detach", "store=1")
         (task,) = manager.wait_running("store", 1)
         container = task["Status"]["ContainerStatus"]["ContainerID"]
         self.assertIn("table", manager.docker("exec", container, "ls", "/data"))

@@ -103,8 +103,9 @@ class MigrateSwarmTest(unittest.TestCase):
         for name in ("keeper", "shop_rows", "db", "web"):
             manager.wait_running(name, 2 if name == "web" else 1, 120)
 
-    def migrate(self, *arguments: str) -> dict[tuple[str, str], dict[str, str]]:
-        text = self.new.skein("migrate", "--from", "unix://" + self.manager.socket, "--format", "json", *arguments)
+    def migrate(self, *arguments: str, status: int = 0) -> dict[tuple[str, str], dict[str, str]]:
+        text = self.new.skein("migrate", "--from", "unix://" + self.manager.socket, "--format", "json", *arguments,
+                              status=status)
         return {(row["Kind"], row["Name"]): row for row in map(json.loads, text.splitlines())}
 
     @staticmethod
@@ -120,15 +121,35 @@ class MigrateSwarmTest(unittest.TestCase):
         names = sorted([name for name, _, _ in SERVICES] + OF_THE_STACK)
         self.assertGreaterEqual(len(names), 20)
         before, specs = self.tasks(), self.specs(self.manager)
-        done = self.migrate("--yes", "--secrets-from-tasks")
-        self.assertEqual({row["State"] for row in done.values()}, {"taken over"}, done)
+        done = self.migrate("--yes", "--secrets-from-tasks", status=1)
+        self.assertEqual({name for (_, name), row in done.items() if row["State"] != "taken over"},
+                         {"db", "shop_rows"}, done)
+        self.assertIn("its task on old2 writes to volume rows", done["service", "db"]["Note"])
         self.assertEqual(sorted(name for kind, name in done if kind == "service"), names)
         self.assertEqual(self.specs(self.manager), specs)
         self.assertLessEqual(before, self.tasks())  # some have started meanwhile
+        self.take_over_databases()
         self.check_specs(specs)
         self.check_tasks()
         again = self.migrate("--yes")
         self.assertEqual({row["State"] for row in again.values()}, {"there already"}, again)
+
+    def take_over_databases(self) -> None:
+        """One has its volume on the manager, the other on a worker."""
+        worker = self.old[1]
+        worker.docker("exec", worker.docker("ps", "-q", "--filter", r"name=^db\.1"), "touch", "/rows/table")
+        self.manager.docker("exec", self.manager.docker("ps", "-q", "--filter", r"name=^shop_rows\.1"), "sh", "-c",
+                            "echo row >/rows/table")
+        self.manager.docker("service", "scale", "--detach", "db=0", "shop_rows=0")
+        for node, name in ((worker, "rows"), (self.manager, "shop_rows")):
+            wait_until(lambda n=node, v=name: not n.docker("ps", "-aq", "--filter", "volume=" + v), "it stops", 60)
+        self.assertIn("may be on another node", self.migrate("--yes", "db", status=1)["service", "db"]["Note"])
+        self.new.skein("migrate", "--from", "unix://" + worker.socket, "--yes", "--only", "volumes", "rows")
+        self.migrate("--yes")
+        self.new.docker("service", "scale", "--detach", "db=1", "shop_rows=1")
+        self.new.wait_running("db", 1, 60)
+        task = self.new.docker("ps", "-q", "--filter", r"name=^db\.1")
+        self.assertEqual(self.new.docker("exec", task, "ls", "/rows"), "table")
 
     def check_specs(self, old: dict[str, Any]) -> None:
         new = self.specs(self.new)

@@ -56,6 +56,8 @@ class MigrateTest(unittest.TestCase):
             "service inspect api", "secret ls -q")]
 
     def test_all_comes_along(self):
+        self.assertIn("may write to it", self.migrate("--dry-run", status=1)[("volume", "data")]["Note"])
+        self.old.docker("stop", "-t", "0", "side", "db")
         before = self.everything()
         planned = self.migrate("--dry-run", "--secret", "kye=/dev/null", status=1)
         self.assertIn("--secret kye: the old swarm has no such secret", self.new.stderr)

@@ -72,11 +72,11 @@ TEST_F(EngineWords, ImagesVolumesAndTheirSizes) {
 TEST_F(EngineWords, PruneTakesAwayWhatNobodyUses) {
   for (ContainerRecord& container : world_.containers.containers) container.image_id = world_.images.images.at(0).id;
   skein({"volume", "create", "data"});
-  EXPECT_EQ(skein({"volume", "prune"}).out, "Total reclaimed space: 0B\n") << "it has a name";
-  EXPECT_THAT(skein({"volume", "prune", "--all", "--filter", "label!="}).err, HasSubstr("the label is empty"));
-  EXPECT_EQ(skein({"volume", "prune", "--all", "--filter", "label!=kept"}).out,
+  EXPECT_EQ(skein({"volume", "prune", "-f"}).out, "Total reclaimed space: 0B\n") << "it has a name";
+  EXPECT_THAT(skein({"volume", "prune", "-f", "--all", "--filter", "label!="}).err, HasSubstr("the label is empty"));
+  EXPECT_EQ(skein({"volume", "prune", "-f", "--all", "--filter", "label!=kept"}).out,
             "Deleted Volumes:\ndata\n\nTotal reclaimed space: 0B\n");
-  EXPECT_EQ(skein({"system", "prune", "--all"}).out, "Total reclaimed space: 0B\n") << "its images are in use";
+  EXPECT_EQ(skein({"system", "prune", "-f", "--all"}).out, "Total reclaimed space: 0B\n") << "its images are in use";
 }
 
 TEST_F(EngineWords, ALoginIsKeptWhereDockerKeepsIt) {

@@ -58,8 +58,10 @@ TEST_F(Typing, HelpNamesTheArguments) {
   EXPECT_THAT(skein({"help", "servcie"}).err, HasSubstr("did you mean \"service\"?"));
 }
 
-TEST_F(Typing, PruneAsksOnATerminalUnlessForced) {
+TEST_F(Typing, PruneAsksUnlessForced) {
   skein({"volume", "create", "data"});
+  for (const char* answer : {"", "n\n"})
+    EXPECT_THAT(skein({"volume", "prune", "--all"}, answer).err, HasSubstr("add --force")) << "without a terminal";
   columns_ = 80;
   const Ran asked = skein({"volume", "prune", "--all"}, "n\n");
   EXPECT_THAT(asked.out, HasSubstr("WARNING! This will remove all volumes not used by at least one container.\n"));
