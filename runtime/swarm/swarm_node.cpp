@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "events/domain/node_shutdown.h"
-#include "runtime/containers/files/known_volumes.h"
 #include "runtime/containers/drivers/volume_drivers.h"
+#include "runtime/containers/files/known_volumes.h"
 #include "runtime/swarm/effect_runner.h"
 #include "runtime/swarm/node_addresses.h"
 #include "runtime/swarm/restored_folder.h"

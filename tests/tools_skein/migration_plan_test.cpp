@@ -125,7 +125,8 @@ struct MigrationDataTest : MigrationPlanTest {
 
 TEST_F(MigrationDataTest, AServiceWaitsUntilItsWriterHasStoppedAndItsVolumeIsHere) {
   add_task("n2", "running");
-  EXPECT_THAT(told(), ElementsAre("service db: not possible (its task on old2 writes to volume rows: stop that first)"));
+  EXPECT_THAT(told(),
+              ElementsAre("service db: not possible (its task on old2 writes to volume rows: stop that first)"));
   from.tasks[0]["Status"]["State"] = "shutdown";
   EXPECT_THAT(told(), ElementsAre(HasSubstr("db: not possible (volume rows is on old2: take it over with the socket")));
   choice.homes = {{"rows", "db"}};

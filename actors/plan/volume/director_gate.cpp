@@ -88,9 +88,10 @@ class VolumeGate {
       for (const std::string& node_id : nodes)
         if (const VolumeReport& report = facts_.nodes.at(node_id).volumes.at(id);
             report.name() == name && (report.live_epoch() != 0 || !report.known()))
-          return wait(fmt::format("volume {0} has data on {1} that the log does not know, as after a restore of the "
-                                  "cluster; to start without this data: docker volume create --driver skein {0}",
-                                  name, facts_.hostname(node_id)));
+          return wait(
+              fmt::format("volume {0} has data on {1} that the log does not know, as after a restore of the "
+                          "cluster; to start without this data: docker volume create --driver skein {0}",
+                          name, facts_.hostname(node_id)));
     demand(name);
     const std::string& failure = facts_.remembered(name).failure;
     wait(failure.empty() ? fmt::format("volume {} is being created", name)

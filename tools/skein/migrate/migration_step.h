@@ -28,10 +28,10 @@ struct MigrationStep {
   ObjectKind kind;
   std::string name{};
   State state = State::wanted;
-  std::string note{};       // for the user
-  std::int64_t bytes = -1;  // size of its content; -1: unknown, or it has none
-  Json body{};              // the request that creates it here, in the format of the engine API; null: it exists
-  std::string content{};    // of a secret that is made of labels
+  std::string note{};        // for the user
+  std::int64_t bytes = -1;   // size of its content; -1: unknown, or it has none
+  Json body{};               // the request that creates it here, in the format of the engine API; null: it exists
+  std::string content{};     // of a secret that is made of labels
   std::string lacks_data{};  // why it is impossible if it is chosen
   std::vector<ObjectName> needs{};
   std::vector<std::string> other_names{};  // other names that may refer to it: tags, ids

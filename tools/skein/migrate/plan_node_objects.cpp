@@ -101,7 +101,8 @@ MigrationStep volume_step(const Json& volume, const EngineListing& to, const Use
     step.state = State::there;
     if (driver == volume::kDriver || (is_plain_volume(volume) && !is_plain_volume(*here)))
       step.note = "its content is not copied, because one of the two is no plain volume";
-    else if (is_plain_volume(volume) && step.bytes >= 0 && content_size(*here) >= 0 && content_size(*here) != step.bytes)
+    else if (is_plain_volume(volume) && step.bytes >= 0 && content_size(*here) >= 0 &&
+             content_size(*here) != step.bytes)
       step.note = "the one here has " + decimal_size(content_size(*here), 3) + ", and is not replaced";
   } else if (driver == volume::kDriver) {
     step.state = State::impossible;

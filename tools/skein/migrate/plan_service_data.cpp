@@ -85,16 +85,17 @@ std::string missing_data(const ServiceSpec& spec, const OldVolumeUses::value_typ
   if (std::ranges::any_of(choice.homes, is_its_home)) return {};
   const Json* listed = find_named(engines.from.volumes, name);
   const bool is_listed = listed != nullptr;
-  const bool is_elsewhere = is_on_other_node(use, engines.from) && !(is_listed && service::has_on_each_node(spec, name));
+  const bool is_elsewhere =
+      is_on_other_node(use, engines.from) && !(is_listed && service::has_on_each_node(spec, name));
   // Scaling to 0 removes the tasks, and with them the name of the node.
   const bool may_be_elsewhere = use.last_task == nullptr && engines.from.nodes.size() > 1 &&
                                 (!is_listed || part(*listed, "UsageData", "Size") == Json(0));
   if ((!is_elsewhere && !may_be_elsewhere) || (!is_listed && here != nullptr)) return {};
-  return fmt::format("volume {} {}: take it over with the socket of that node; to use what is here instead: {}", name,
-                     is_elsewhere ? "is on " + old_node_of(*use.last_task, engines.from) : "may be on another node",
-                     is_listed ? fmt::format("skein volume release --service {} --node {} {}", spec.name(),
-                                             engines.to.hostname, name)
-                               : "docker volume create " + name);
+  return fmt::format(
+      "volume {} {}: take it over with the socket of that node; to use what is here instead: {}", name,
+      is_elsewhere ? "is on " + old_node_of(*use.last_task, engines.from) : "may be on another node",
+      is_listed ? fmt::format("skein volume release --service {} --node {} {}", spec.name(), engines.to.hostname, name)
+                : "docker volume create " + name);
 }
 
 // A later run would take such a copy for the service's data.
@@ -130,8 +131,8 @@ void plan_service_data(const BothEngines& engines, const MigrationChoice& choice
       if (!is_on_other_node(use, engines.from) || service::has_on_each_node(*spec, name))
         current.insert(name);
       else
-        outdated[name] = fmt::format("the service {} has its data on {}", step.name,
-                                     old_node_of(*use.last_task, engines.from));
+        outdated[name] =
+            fmt::format("the service {} has its data on {}", step.name, old_node_of(*use.last_task, engines.from));
       if (step.lacks_data.empty()) step.lacks_data = missing_data(*spec, entry, engines, choice);
     }
   }
