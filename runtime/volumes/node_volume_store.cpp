@@ -18,6 +18,7 @@
 #include "runtime/volumes/backup/plain_volumes.h"
 #include "runtime/volumes/cluster_volume_source.h"
 #include "runtime/volumes/local/local_moves.h"
+#include "runtime/volumes/local/node_holdings.h"
 #include "runtime/volumes/peers/probe_machine.h"
 #include "runtime/volumes/pools/pool_programs.h"
 #include "runtime/volumes/pools/pool_set.h"
@@ -42,6 +43,8 @@ class DiskVolumeStore final : public NodeVolumeStore {
   Found found() override;
   void serve(std::shared_ptr<VolumeAuthority> authority) override;
   void listen(bool is_needed, Done<void> done) override;
+  void set_places(VolumePlaces places) override { holdings_.set_places(std::move(places)); }
+  void watch_holdings(std::function<void(VolumeHoldings)> on_change) override { holdings_.watch(std::move(on_change)); }
   void save(VolumeNote note, Done<void> done) override;
   void run(PoolJob job, Done<PoolContents> done) override;
   void run(std::string volume, VolumeUsersJob job, Done<void> done) override;
@@ -84,6 +87,7 @@ class DiskVolumeStore final : public NodeVolumeStore {
                      [this](const std::string& volume) { return users_of_plain(volume); }}};
   const PlainVolumeBackups plain_{{options_.data_root + "/volumes", backup_scratch_, options_.node_id, volumes(),
                                    users_, options_.executor.live(), *gate_}};
+  NodeHoldings holdings_{volumes(), options_.node_id};
   std::unique_ptr<VolumePeerServer> server_;  // used by jobs of port_ only
   WorkPool port_{1}, notes_writer_{1}, plain_storer_{1}, plain_fetcher_{1};
   WorkPool streams_{8, WorkPool::Stalls::replaced};
@@ -96,6 +100,7 @@ void DiskVolumeStore::stop() {
   if (gate_->is_closed()) return;  // the driver may have the next store already
   gate_->refuse();
   serve(nullptr);
+  holdings_.stop();
   moves_.stop();
   peers_.stop();
   port_.close();
