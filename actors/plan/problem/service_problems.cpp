@@ -11,6 +11,7 @@
 #include "actors/plan/problem/object_problems.h"
 #include "actors/plan/service/restart.h"
 #include "actors/plan/service/start_order.h"
+#include "events/domain/restart_delay.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/task_state.h"
@@ -31,7 +32,7 @@ constexpr std::int64_t kRollbackShown_ns = 86'400 * kSecondNs;
 bool counts_as_failure(const ServiceSpec& spec, const Task& task) {
   if (task.status().state() != TASK_COMPLETE) return ended_by_itself(task);
   return !service::is_job(spec) && spec.task().restart().condition() == RestartPolicy::ANY &&
-         restart_delay_ns(spec) < kWaitingGrace_ns;
+         restart_delay::first_ns(spec) < kWaitingGrace_ns;
 }
 
 bool ended_unhealthy(const Task& task) { return task.status().error().ends_with("unhealthy container"); }
@@ -225,7 +226,8 @@ class ServiceCheck {
     const bool is_vacant = newest != nullptr && (newest->id() == failed || newest->replaces() == failed);
     const bool loops = streak.count >= kFailuresOfLoop;
     const std::int64_t stable_ns = std::max(kStableRun_ns, 2 * streak.longest_run_ns);
-    if (!is_vacant && (!loops || is_over(streak.last_ns + restart_delay_ns(service_.spec()) + stable_ns))) return false;
+    const std::int64_t restarted_ns = streak.last_ns + restart_delay::after_ns(service_.spec(), *streak.last);
+    if (!is_vacant && (!loops || is_over(restarted_ns + stable_ns))) return false;
     const std::string why = words_of_failure(*streak.last, node_of_);
     const Task* task = streak.last.get();
     if (is_job_) {

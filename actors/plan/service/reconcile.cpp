@@ -14,6 +14,8 @@
 #include "actors/plan/service/reconciler.h"
 #include "actors/plan/service/restart.h"
 #include "actors/plan/service/roll_out.h"
+#include "events/domain/image_pins.h"
+#include "events/domain/restart_delay.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/spec/volume_options.h"
@@ -208,7 +210,8 @@ bool Reconciler::replace(const Slot& slot, const TaskWithSpec& entry) {
   const bool at_once = astray(entry);  // the node is the cause, not the task: no delay
   if (!replicated() && (at_once || !node_fits(slot.key.node))) return false;  // global: if the node fits
   const bool is_rolled_back = in_.service->update_status().state() == UpdateStatus::ROLLBACK_STARTED && dirty_(entry);
-  const std::int64_t delay = at_once || is_rolled_back ? 0 : restart_delay_ns(spec_);
+  const std::int64_t wait = dirty_(entry) ? restart_delay::first_ns(spec_) : restart_delay::after_ns(spec_, task);
+  const std::int64_t delay = at_once || is_rolled_back ? 0 : wait;
   create(slot.key, TASK_READY, in_.now_ns + delay, &task, why_lost(entry));
   return true;
 }
@@ -334,7 +337,8 @@ bool Reconciler::waits_for_image(const TaskWithSpec& old, const TaskWithSpec& ne
   const bool is_paused_retry = is_paused(*in_.service) && next.task->replaces() != old.task->id();
   const bool is_stuck = status.state() == TASK_PENDING && !status.error().empty() && !is_paused_retry;
   return dirty_(old) && running(*old.task) && next.task->desired() < up() && status.state() < TASK_READY && !is_stuck &&
-         !starts_first() && old.spec->spec().task().container().image() != next.spec->spec().task().container().image();
+         !starts_first() &&
+         image_pins::pin_or_name(old.spec->spec().task()) != image_pins::pin_or_name(next.spec->spec().task());
 }
 
 bool Reconciler::outlived(const TaskWithSpec& other, const TaskWithSpec& best) {

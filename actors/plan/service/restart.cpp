@@ -52,11 +52,6 @@ bool may_restart(const Service& service, const Slot& slot, const Task& ended, st
   return policy.max_attempts() == 0 || restarts_in_window(service, slot, now_ns) < policy.max_attempts();
 }
 
-std::int64_t restart_delay_ns(const ServiceSpec& spec) {
-  const RestartPolicy& policy = spec.task().restart();
-  return policy.has_delay_ns() ? policy.delay_ns() : kRestartDelayDefault_ns;
-}
-
 Promotion promotion(const Slot& slot, const Task& held, const FindNode& find_node, std::int64_t now_ns) {
   if (now_ns < held.start_not_before_ns()) return {false, held.start_not_before_ns()};
   const bool alone = std::none_of(slot.tasks.begin(), slot.tasks.end(), [&](const TaskWithSpec& entry) {

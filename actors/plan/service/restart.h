@@ -11,7 +11,6 @@
 
 namespace skein::plan {
 
-inline constexpr std::int64_t kRestartDelayDefault_ns = 5'000'000'000;
 inline constexpr std::int64_t kOldTaskWait_ns = 60'000'000'000;  // a replacement waits no longer for its predecessor
 
 // A task that has ended by itself, and the one that has replaced it.
@@ -24,7 +23,6 @@ std::vector<SlotRestart> latest_restarts(const Service& service, const Slot& slo
 
 // May `ended` be replaced in `slot`, by the current spec's restart policy?
 bool may_restart(const Service& service, const Slot& slot, const Task& ended, std::int64_t now_ns);
-std::int64_t restart_delay_ns(const ServiceSpec& spec);
 
 // A task held back at READY: may it run now, or when to look again (0: when something changes).
 struct Promotion {

@@ -1,3 +1,4 @@
+#include "events/domain/restart_delay.h"
 #include "events/domain/service.h"
 #include "events/domain/task_state.h"
 #include "runtime/api/json/enum_names.h"
@@ -8,10 +9,11 @@
 namespace skein {
 namespace {
 
-Json status_to_json(const TaskStatus& status) {
+Json status_to_json(const JoinedTask& joined) {
+  const TaskStatus& status = joined.task->status();
   Json out{{"Timestamp", time_json(status.at_ns())}, {"State", task_state_name(status.state())}};
   put(out, "Message", status.message());
-  put(out, "Err", status.error());
+  put(out, "Err", joined.spec ? restart_delay::error_or_wait(joined.spec->spec(), *joined.task) : status.error());
   if (status.has_container())
     out["ContainerStatus"] =
         Json{{"ContainerID", status.container_id()}, {"PID", status.pid()}, {"ExitCode", status.exit_code()}};
@@ -40,7 +42,7 @@ Json task_to_json(const JoinedTask& joined) {
   out["ServiceID"] = task.service_id();
   put(out, "Slot", task.slot());
   put(out, "NodeID", task.node_id());
-  out["Status"] = status_to_json(task.status());
+  out["Status"] = status_to_json(joined);
   out["DesiredState"] = task_state_name(task.desired());
   if (!task.networks().empty()) out["NetworksAttachments"] = attachments_to_json(joined);
   if (!task.generic().empty()) out["GenericResources"] = generic_resources_to_json(task.generic());

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "events/domain/restart_delay.h"
 #include "runtime/api/json/event_words.h"
 #include "tools/skein/format/rows.h"
 #include "tools/skein/format/text_format.h"
@@ -40,8 +41,9 @@ std::string image_of(const Row& row, bool whole) {
   return whole ? image : without_digest(image);
 }
 
-std::string error_text(const Task& task, bool whole) {
-  const std::string& error = task.status().error();
+std::string error_text(const Row& row, bool whole) {
+  const std::string error =
+      row.spec ? restart_delay::error_or_wait(row.spec->spec(), *row.task) : row.task->status().error();
   return error.empty() ? "" : in_quotes(whole ? error : shortened(error, kErrorMax));
 }
 
@@ -106,7 +108,7 @@ Listing task_rows(const control::Answer& answer, const RowOptions& options) {
              hostname_of(answer, task.node_id()),
              capitalised(state_name(task.desired())),
              {current_state(task, options.now), style_of(task.status().state())},
-             error_text(task, options.no_trunc),
+             error_text(row, options.no_trunc),
              ports_text(task.status().host_ports(), PortConfig::HOST)});
   }
   return out;
