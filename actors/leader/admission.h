@@ -34,6 +34,7 @@ class Admission {
   const std::vector<AccessToken>& access_tokens() const { return access_tokens_; }
   bool follow_tokens(const Event& event);  // true: it has changed them
   void follow_log_level(const Event& event);
+  std::uint32_t log_level() const { return log_level_; }
   // Refused: the node's release cannot read the log, so its daemon would end if it became a manager.
   Result<void> check_can_manage(const NodeDescription& node) const;
   const std::shared_ptr<const NodeTable>& nodes() const { return nodes_; }

@@ -69,6 +69,7 @@ class CommandRouter {
   ServiceCommands services_;
   FileCommands files_{parts_, admission_, creator_, services_};
   std::map<std::string, std::string> demotions_;  // in progress: node id by command id
+  bool has_checked_settings_ = false;
 };
 
 }  // namespace skein

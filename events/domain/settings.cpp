@@ -25,14 +25,16 @@ constexpr std::array kSettings{
     Setting{kAcmeDnsZones, Kind::zones, "", "that program is used only for hosts in these zones", ""},
     Setting{kAcmeEmail, Kind::email, "", "the authority can write to this address", ""},
     Setting{kAcmeRoots, Kind::name, "", "this config has the root certificate of a private authority", ""},
-    Setting{kBackupEvery, Kind::duration, "", "the cluster and its volumes are backed up this often", ""},
-    Setting{kBackupKeep, Kind::duration, "", "older backups are removed from the repository", ""},
+    Setting{kBackupEvery, Kind::duration, "24h", "the cluster and its volumes are backed up this often",
+            "Backups run only when you type \"skein backup --now\"."},
+    Setting{kBackupKeep, Kind::duration, "30d", "older backups are removed from the repository",
+            "The repository of backups grows without end."},
     Setting{kBackupSecret, Kind::name, "", "this secret names the repository for backups, and its password", ""},
     Setting{"catalog.service-names", Kind::toggle, "", "the catalog names tasks after their service", ""},
     Setting{kHttpProxyProtocol, Kind::toggle, "", "trusted proxies begin each connection with the PROXY protocol", ""},
     Setting{kHttpTrustedProxies, Kind::addresses, "", "these proxies name the clients of routes", ""},
-    Setting{kImagesKeep, Kind::duration, "7d", "prune keeps an image for this long after a service has run it",
-            "After an image prune, a revert cannot bring back the image that a service ran."},
+    Setting{kImagesKeep, Kind::duration, "7d", "an unused image is kept for this long, and then removed",
+            "Unused images stay until a prune, and after one a revert cannot bring back the image that a service ran."},
     Setting{kLogArchive, Kind::folder, "", "records are written to this folder before they are dropped", ""},
     Setting{kLogKeepAge, Kind::duration, "", "records that are older are dropped", ""},
     Setting{kLogKeepSize, Kind::size, "", "the oldest records are dropped while the log is larger", ""},
@@ -58,6 +60,18 @@ void put(ClusterSpec& spec, std::string_view name, std::string_view value) {
     at = entries.begin() + place;
   }
   at->set_value(std::string{value});
+}
+
+const Label* entry_of(const ClusterSpec& spec, std::string_view name) {
+  const auto entry = std::ranges::find(spec.settings(), name, &Label::key);
+  return entry == spec.settings().end() ? nullptr : &*entry;
+}
+
+Event setting_event(const Cluster& state, std::string_view name, std::string_view value) {
+  Event event = event_for(state.id());
+  event.mutable_setting_changed()->set_name(std::string{name});
+  event.mutable_setting_changed()->set_value(std::string{value});
+  return event;
 }
 
 Refusal no_such_setting(const std::string& name) {
@@ -130,8 +144,8 @@ Result<void> check_value(const Setting& setting, const std::string& value) {
 std::span<const Setting> all() { return kSettings; }
 
 std::string_view value_of(const ClusterSpec& spec, std::string_view name) {
-  const auto entry = std::ranges::find_if(spec.settings(), [&](const Label& each) { return each.key() == name; });
-  return entry == spec.settings().end() ? kOff : std::string_view{entry->value()};
+  const Label* entry = entry_of(spec, name);
+  return entry == nullptr ? kOff : std::string_view{entry->value()};
 }
 
 bool is_on(const ClusterSpec& spec, std::string_view name) { return value_of(spec, name) != kOff; }
@@ -157,11 +171,20 @@ Result<Decision> decide(const Cluster& state, const ChangeSetting& command) {
   if (setting == kSettings.end()) return no_such_setting(command.name());
   if (auto valid = check_value(*setting, command.value()); !valid) return valid.refusal();
   Decision decision;
-  if (value_of(state.spec(), command.name()) == command.value()) return decision;
-  Event event = event_for(state.id());
-  event.mutable_setting_changed()->set_name(command.name());
-  event.mutable_setting_changed()->set_value(command.value());
-  decision.events.push_back(std::move(event));
+  if (const Label* entry = entry_of(state.spec(), command.name());
+      entry == nullptr || entry->value() != command.value())
+    decision.events.push_back(setting_event(state, command.name(), command.value()));
+  return decision;
+}
+
+// Backups that exist are removed only when a user says so.
+Decision complete(const Cluster& state) {
+  const bool has_backups = state.has_backup() || is_on(state.spec(), kBackupSecret);
+  Decision decision;
+  for (const Setting& setting : kSettings)
+    if (!setting.recommended.empty() && entry_of(state.spec(), setting.name) == nullptr &&
+        !(setting.name == kBackupKeep && has_backups))
+      decision.events.push_back(setting_event(state, setting.name, setting.recommended));
   return decision;
 }
 

@@ -3,7 +3,8 @@
 //   ChangeSetting -> SettingChanged
 //
 // A new cluster is founded with the recommended values. A cluster from before a setting existed has no entry for it,
-// and behaves as it did. To add a setting, add a row in settings.cpp and one in docs/user/settings.md. Pure.
+// and behaves as it did until all managers are upgraded; the leader then logs complete(). An "off" that a user sets is
+// an entry too. To add a setting, add a row in settings.cpp and one in docs/user/settings.md. Pure.
 #pragma once
 #include <cstdint>
 #include <span>
@@ -59,6 +60,7 @@ void set_recommended(ClusterSpec& spec);
 
 // Refused: there is no such setting; the value is not of its kind.
 Result<Decision> decide(const Cluster& state, const ChangeSetting& command);
+Decision complete(const Cluster& state);  // gives each setting without an entry its recommended value
 void evolve(ClusterSpec& spec, const SettingChanged& changed);
 
 }  // namespace skein::settings
