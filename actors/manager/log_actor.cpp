@@ -14,8 +14,10 @@
 #include "actors/base/crash_loudly.h"
 #include "actors/manager/catch_up_host.h"
 #include "actors/manager/cluster_clock.h"
+#include "actors/manager/log_reserve.h"
 #include "actors/manager/log_state.h"
 #include "actors/manager/raft_peers.h"
+#include "events/domain/settings.h"
 #include "events/raft/raft.h"
 #include "events/store/log_level.h"
 
@@ -57,6 +59,7 @@ void follow_role(LogSelf self, const raft::SoftState& soft) {
   state.leading = soft.role == raft::Role::leader ? soft.term : Term{};
   if (before == state.leading) return;
   state.log_level_asked = 0;
+  state.refused_for_space = false;
   state.values = {};
   spdlog::info("raft: role changed role={} term={}", raft::name_of(soft.role), soft.term.value());
   if (state.leading != Term{}) {
@@ -199,13 +202,14 @@ void pump_soon(LogSelf self) {
 
 // ---- what is asked of it -------------------------------------------------------------------------------------------
 
-// Raises the log's level to `level` if it is lower and every manager can read it. False: the level stays too low.
+// If the log's level is below `level`, raises it to what every manager can read. False: that would be too low.
 bool reach_log_level(LogSelf self, std::uint32_t level) {
   LogState& state = self->state;
   if (level <= std::max({kFirstLogLevel, state.log_level, state.log_level_asked})) return true;
-  if (level > state.heard.common_log_level(*state.raft, state.args.log_level)) return false;
-  if (!state.raft->propose({log_level_draft(state.args.world->clock->now().ns, level)})) return false;
-  state.log_level_asked = level;
+  const std::uint32_t common = state.heard.common_log_level(*state.raft, state.args.log_level);
+  if (level > common || !state.raft->propose({log_level_draft(state.args.world->clock->now().ns, common)}))
+    return false;
+  state.log_level_asked = common;
   return true;
 }
 
@@ -219,6 +223,7 @@ void create_value_key(LogSelf self) {
 // Raises no level, so that managers of earlier releases can join until a value has to be hidden.
 void on_value_policy(LogSelf self, const ValuePolicy& policy) {
   if (policy.term != self->state.leading) return;
+  self->state.lacks_settings = !settings::complete(*policy.cluster).empty();
   self->state.values.follow(*policy.cluster, *self->state.args.world);
   if (!self->state.values.lacks_key() || self->state.log_level < kHiddenValuesLevel) return;
   create_value_key(self);
@@ -231,11 +236,16 @@ void propose(LogSelf self, const Propose& propose, Append append) {
   if (const std::string why = disk_trouble(state); !why.empty()) return refuse(self, propose, Errc::exhausted, why);
   if (propose.term != Term{} && propose.term != state.leading)
     return refuse(self, propose, Errc::unavailable, "this manager is no longer the leader of that term");
-  for (Event& event : propose.decision->events)
+  if (const Result<void> may = admit_to_reserve(state, *propose.decision); !may)
+    return refuse(self, propose, may.refusal().code, may.refusal().text);
+  for (Event& event : propose.decision->events) {
+    if (reach_log_level(self, level_of(event))) continue;
+    drop_resolved_image(event);
     if (!reach_log_level(self, level_of(event)) && !lower_to_first_level(event))
       return refuse(
           self, propose, Errc::failed_precondition,
           "this needs a newer version of skein on all managers; update them first, and start any that is down");
+  }
   Record draft;
   draft.set_at_ns(state.args.world->clock->now().ns);
   *draft.mutable_origin() = propose.origin;
@@ -340,6 +350,15 @@ void mind_the_disk(LogSelf self) {
   state.waiting.lose_all(disk_trouble(state));
 }
 
+// What the leader's actors wanted meanwhile was refused, and they do not ask twice: they start again from the log.
+void open_another_term(LogSelf self) {
+  LogState& state = self->state;
+  spdlog::info("log: writes resumed");
+  state.raft->step_down();
+  if (is_alone(*state.raft, state.args.raft.id)) state.raft->campaign();
+  pump(self);
+}
+
 void tick(LogSelf self) {
   LogState& state = self->state;
   mind_the_disk(self);
@@ -347,6 +366,11 @@ void tick(LogSelf self) {
   state.catch_up->tick(other_managers(*state.raft, state.args.raft.id));
   if (disk_trouble(state).empty())
     state.args.clock->tick(*state.raft, [self](std::uint32_t level) { return reach_log_level(self, level); });
+  const bool is_upgraded =
+      state.log_level > kFirstLogLevel || state.lacks_settings;  // an earlier release began the log
+  if (is_upgraded && state.leading != Term{} && disk_trouble(state).empty())
+    reach_log_level(self, state.args.log_level);
+  if (follow_reserve(state)) open_another_term(self);
   state.raft->tick(state.args.world->clock->now().ns);
   state.heard.tick(*state.raft);
   give_way(self);
@@ -373,15 +397,6 @@ void on_full_disk(LogSelf self, const Refusal& refusal) {
   state.waiting.lose_all(refusal.text);
   self->delayed_send(self, kDiskRetry, GroupPersisted{{0}, refusal});
   give_way(self);
-  pump(self);
-}
-
-// What the leader's actors wanted meanwhile was refused, and they do not ask twice: they start again from the log.
-void open_another_term(LogSelf self) {
-  LogState& state = self->state;
-  spdlog::info("log: writes resumed");
-  state.raft->step_down();
-  if (is_alone(*state.raft, state.args.raft.id)) state.raft->campaign();
   pump(self);
 }
 
@@ -416,6 +431,7 @@ void begin(LogSelf self, const LogArgs& args) {
   state.log_level = args.log_level_in_force;
   state.args.raft.attached_bytes = [&mail = *state.mail](const Record& record) { return mail.bytes_of(record); };
   state.raft.emplace(state.args.raft, args.recovered, *state.rng);
+  args.disk->beside([](EventLog& log) { log.refill_reserve(); });
   tell_wire(state);
   state.raft->tick(args.world->clock->now().ns);                    // so that a term's first record has a time
   if (is_alone(*state.raft, args.raft.id)) state.raft->campaign();  // nobody to wait for

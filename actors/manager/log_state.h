@@ -47,6 +47,10 @@ struct LogState {
   Restored restored;                  // not yet in a group: the log's new beginning
   std::uint32_t log_level = 0;        // in force
   std::uint32_t log_level_asked = 0;  // proposed, in this term
+  bool lacks_settings = false;        // the cluster has no entry for some that a new one has
+  bool has_reserve = true;            // of disk space, as the other managers were last told
+  bool refused_for_space = false;     // a proposal, in this term, because most managers have none
+  unsigned ticks_without_reserve = 0;
   bool pump_queued = false;
   unsigned hasty_tries = 0;
   std::uint64_t hasty = 0;  // generation of StandNow

@@ -148,6 +148,17 @@ bool PeerHealth::others_suffice(const raft::Raft& raft, const std::vector<Record
   return static_cast<std::size_t>(std::ranges::count_if(voters, can)) > voters.size() / 2;
 }
 
+bool PeerHealth::most_are_without(const raft::Raft& raft, const std::string& code) const {
+  if (own_warnings_.empty() && warnings_.empty()) return true;
+  const std::vector<std::string> voters = raft.membership().voters();
+  const auto is_without = [&](const std::string& voter) {
+    if (voter == raft.id()) return !own_warnings_.contains(code);
+    const auto said = warnings_.find(voter);
+    return said == warnings_.end() || !said->second.contains(code);
+  };
+  return static_cast<std::size_t>(std::ranges::count_if(voters, is_without)) > voters.size() / 2;
+}
+
 std::string PeerHealth::transfer_target(const raft::Raft& raft) const {
   std::string target;
   LogIndex furthest;

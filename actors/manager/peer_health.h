@@ -34,6 +34,8 @@ class PeerHealth {
   // Whether the other voters can elect a leader and commit records without this one. Only those count that have stored
   // `unwritten`, which this leader cannot store: the disks of managers often fill at the same record.
   bool others_suffice(const raft::Raft& raft, const std::vector<RecordPtr>& unwritten) const;
+  // Whether the voters that do not have this warning are a majority. For a leader.
+  bool most_are_without(const raft::Raft& raft, const std::string& code) const;
   // The voter in reach whose log is the longest; empty: there is none but this one.
   std::string transfer_target(const raft::Raft& raft) const;
 

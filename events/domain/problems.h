@@ -19,6 +19,7 @@ inline constexpr std::string_view kDiskFilling = "node-disk-filling";
 // The codes that a manager may report of itself.
 inline constexpr const char* kLostPayloads = "manager-payloads";
 inline constexpr const char* kRetentionFails = "manager-retention";
+inline constexpr const char* kNoReserve = "manager-log-space";
 
 std::string key_of(const Problem& problem);  // equal for the same problem; begins with the object's id
 Event began(Problem problem);

@@ -82,6 +82,8 @@ class JournaledLog final : public EventLog {
   std::size_t payloads_in_journal() const;
   Result<void> verify_files() const override;
   DiskUsage usage() const override { return store_->usage(); }
+  bool has_reserve() const override { return store_->has_reserve(); }
+  void refill_reserve() override { store_->refill_reserve(); }
   Result<void> check_in_place() const;  // the part of it that reads nothing which LMDB has written
   void forget_ended_readers() const { store_->forget_ended_readers(); }
 

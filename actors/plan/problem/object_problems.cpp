@@ -59,6 +59,9 @@ void add_manager_warning(const View& view, const ProblemSurvey::Warning& warning
   if (warning.code == problems::kLostPayloads)
     found.push_back(as_critical(new_problem(problems::kLostPayloads, node_as_object(*node), "it has lost stored data",
                                             "missing or damaged, and not repaired: " + warning.why)));
+  if (warning.code == problems::kNoReserve)
+    found.push_back(as_critical(
+        new_problem(problems::kNoReserve, node_as_object(*node), "its log has no room to grow", warning.why)));
   if (warning.code == problems::kRetentionFails)
     found.push_back(new_problem(problems::kRetentionFails, node_as_object(*node),
                                 "it cannot archive or drop old records", warning.why));
@@ -146,10 +149,13 @@ std::vector<Problem> find_node_problems(const Node& node, const ProblemList& rep
   }
   if (node.status().state() == NodeStatus::READY) add_node_warnings(node, found);
   const auto low = std::ranges::find(reported.problems(), problems::kDiskLow, &Problem::code);
+  const auto filling = std::ranges::find(reported.problems(), problems::kDiskFilling, &Problem::code);
   if (const std::string& trouble = node.description().disk_trouble(); !trouble.empty())
     found.push_back(as_critical(new_problem("node-disk", node_as_object(node), "it takes no new tasks", trouble)));
   else if (low != reported.problems().end())
     found.push_back(new_problem("node-disk-low", node_as_object(node), "its disk is nearly full", low->why()));
+  else if (filling != reported.problems().end())
+    found.push_back(new_problem("node-disk-filling", node_as_object(node), "its disk is filling up", filling->why()));
   return found;
 }
 

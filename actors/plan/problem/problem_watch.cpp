@@ -135,9 +135,10 @@ void ProblemWatch::hear(const std::string& node_id, const ProblemList& reported,
   if (node == nodes_.end()) return;
   ProblemList& kept = node->second.reported;
   kept.Clear();
-  const auto low = std::ranges::find(reported.problems(), problems::kDiskLow, &Problem::code);
-  if (low != reported.problems().end())
-    *kept.add_problems() = new_problem("node-disk-low", {"node", {}, {}}, {}, low->why());
+  for (const std::string_view code : {problems::kDiskLow, problems::kDiskFilling})
+    if (const auto told = std::ranges::find(reported.problems(), code, &Problem::code);
+        told != reported.problems().end())
+      *kept.add_problems() = new_problem(told->code().c_str(), {"node", {}, {}}, {}, told->why());
   book_.set(node_id, find_node_problems(*node->second.state, kept), now_ns);
 }
 

@@ -299,6 +299,7 @@ bool LmdbEnv::short_of_room() const {
 Result<void> LmdbEnv::commit(LmdbTxn& txn) {
   const int code = mdb_txn_commit(std::exchange(txn.txn_, nullptr));
   txn.use_.reset();
+  if (keeps_reserve_) refill_reserve();
   if (code == 0) return {};
   if (code == EIO && short_of_room()) return refusal(ENOSPC);
   if (code == EIO || code == MDB_PANIC) lost_track_ = code;

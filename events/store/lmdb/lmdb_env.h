@@ -109,6 +109,11 @@ class LmdbEnv {
   Result<void> begin_write(LmdbTxn& txn) const;
   Result<void> commit(LmdbTxn& txn);
 
+  // Allocates disk space behind the file's end, where no other writer can take it. After the first call, each commit
+  // does so. Call it without a transaction.
+  void refill_reserve();
+  bool has_reserve() const { return has_reserve_; }  // with the free pages in the file
+
   Result<void> check_in_place() const;  // refused: the directory does not hold the files in use any more
 
   // What a process that ended while it read has not given back.
@@ -144,7 +149,9 @@ class LmdbEnv {
   std::size_t map_bytes_ = 0;
   mutable std::vector<std::pair<std::string, MDB_dbi>> databases_;  // in the order in which they were opened
   mutable std::atomic<int> users_ = 0;                              // negative while env_ is opened again
-  std::atomic<int> lost_track_ = 0;                                 // the code of the flush that failed
+  std::atomic<bool> keeps_reserve_ = false, has_reserve_ = true;
+  std::atomic<std::uint64_t> allocated_ = 0;  // bytes from the file's beginning; 0: not known
+  std::atomic<int> lost_track_ = 0;           // the code of the flush that failed
 };
 
 }  // namespace skein

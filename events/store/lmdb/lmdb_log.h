@@ -99,6 +99,8 @@ class LmdbLog final : public EventLog {
   void set_last(LogPosition last);
   Result<void> verify_files() const override;
   DiskUsage usage() const override { return usage_of(*env_); }
+  bool has_reserve() const override { return env_->has_reserve(); }
+  void refill_reserve() override { env_->refill_reserve(); }
   Result<void> check_in_place() const;  // the part of it that reads no page
   Result<void> verify_keys() const { return payloads_->verify_keys(); }
   // How many there are. `counted` is called before each of them.
