@@ -121,9 +121,10 @@ AssignedTask AssignmentSet::assigned(const TaskForNode& item) const {
   AssignedTask assigned = plan::assignment_of(*item.task, *item.spec);
   if (!assigned.spec().has_log_driver() && !default_log_.name().empty())
     *assigned.mutable_spec()->mutable_log_driver() = default_log_;
-  // Also a node of release 0.2, which knows no pins, then runs this image or none.
-  if (const ExactImage* pinned = image_pins::pinned(assigned.spec()))
-    assigned.mutable_spec()->mutable_container()->set_image(pinned->id());
+  if (item.adopted_image) *assigned.mutable_spec()->mutable_container()->mutable_pin() = *item.adopted_image;
+  // Also a node of an earlier release then runs this image or none.
+  if (image_pins::pinned(assigned.spec()) != nullptr)
+    assigned.mutable_spec()->mutable_container()->set_image(image_pins::pin_or_name(assigned.spec()));
   for (const NetworkPtr& network : item.node_networks) *assigned.add_node_networks() = *network;
   if (world_->drill_since() != 0) plan::isolate(assigned);
   if (!is_runnable_desired(item.task->desired()) || is_terminal(item.task->status().state())) return assigned;

@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "events/domain/image_pins.h"
 #include "events/domain/image_runs.h"
 
 namespace skein {
@@ -22,6 +23,12 @@ void ImageRecorder::hear(const ImageSeen& seen) {
   proposed_.emplace(ticket, seen.service_id);
   caf::anon_send(parts_.log.actor,
                  Propose{ticket, std::move(decision), seen.origin, Proposer{parts_.self}, parts_.log.term});
+}
+
+TaskForNode ImageRecorder::with_adopted_image(TaskForNode item) const {
+  if (const auto known = known_.find(item.task->service_id()); known != known_.end() && item.spec)
+    item.adopted_image = image_pins::adopt_from_runs(*item.spec, &known->second);
+  return item;
 }
 
 // To forget too much only logs an image once more.

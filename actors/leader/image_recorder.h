@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "actors/base/node_messages.h"
 #include "actors/leader/command_parts.h"
 
 namespace skein {
@@ -21,6 +22,7 @@ class ImageRecorder {
 
   void hear(const ImageSeen& seen);  // REQUIRES: the service exists
   void on_result(const ProposalResult& result);
+  TaskForNode with_adopted_image(TaskForNode item) const;
   void service_gone(const std::string& id) { known_.erase(id); }
 
  private:

@@ -61,8 +61,8 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
       parent_, {args_.seed, args_.world, TaskRouter{args_.self}, AggregateRouter{args_.self}, args_.node_id});
   images_.emplace(command_parts(), args_.seed->service_images);
   commands_.emplace(command_parts(), admission_);
-  scheduler_ = spawn_scheduler(
-      parent_, {args_.seed, args_.world, TaskRouter{args_.self}, networks_actor_, args_.node_id, args_.self});
+  scheduler_ = spawn_scheduler(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, networks_actor_,
+                                         args_.node_id, args_.self, args_.table->now()->epoch_began.value() != 0});
   reaper_ = spawn_reaper(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, args_.node_id});
   membership_ = spawn_membership(
       parent_, {args_.node_id, admission_.nodes(), args_.table, args_.log, AggregateRouter{args_.self}});
@@ -170,7 +170,7 @@ TaskForNode LeaderActors::for_node(const TaskPtr& task, const SpecPtr& spec, boo
   TaskForNode item = with_files(
       task, spec, [&](const std::string& id) { return admission_.file(Aggregate::secret, id); },
       [&](const std::string& id) { return admission_.file(Aggregate::config, id); });
-  item = with_volume_homes(std::move(item), admission_.cluster());
+  item = with_volume_homes(images_->with_adopted_image(std::move(item)), admission_.cluster());
   return with_node_networks(std::move(item), [&](const std::string& id) { return admission_.network(id); });
 }
 
@@ -373,7 +373,6 @@ void LeaderActors::service_gone(const ServiceGone& gone) {
 void LeaderActors::follow(const FoldedRecord& record) {
   index_ = record.record->index();
   for (const FoldedChange& change : record.changes) follow(change);
-  commands_->follow(record);
   for (const Event& event : record.record->events()) {
     if (admission_.follow_tokens(event)) tell_nodes();
     admission_.follow_log_level(event);
@@ -381,6 +380,7 @@ void LeaderActors::follow(const FoldedRecord& record) {
       spdlog::warn("volumes: data is left behind volume={:?} service={} node={:?}", left.volume(), left.service(),
                    left.hostname());
   }
+  commands_->follow(record);
 }
 
 void LeaderActors::tell(const FoldedRecords& records) {

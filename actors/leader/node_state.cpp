@@ -6,6 +6,7 @@
 #include <caf/send.hpp>
 
 #include "actors/base/origin.h"
+#include "events/domain/image_pins.h"
 #include "events/domain/node.h"
 #include "events/domain/node_shutdown.h"
 #include "events/domain/task.h"
@@ -31,6 +32,7 @@ static std::vector<TaskForNode> tasks_for(const View& view, const std::string& n
     TaskForNode item = with_files(
         task, view.spec_of(*task), [&](const std::string& id) { return view.secret(id); },
         [&](const std::string& id) { return view.config(id); });
+    if (item.spec) item.adopted_image = image_pins::adopt_from_runs(*item.spec, view.images_of(task->service_id()));
     item = with_volume_homes(std::move(item), view.cluster());
     items.push_back(with_node_networks(std::move(item), [&](const std::string& id) { return view.network(id); }));
   }

@@ -208,7 +208,7 @@ class ServiceOutage {
   // Returns how many new tasks cannot get their image.
   std::size_t check_image() {
     if (started_.empty() || service::is_global(spec())) return 0;
-    const std::string& image = image_of_new_tasks(spec());
+    const std::string image = image_pins::pin_or_name(spec().task());
     const bool is_known = failure_.facts.images && failure_.facts.images->contains(image);
     const auto holders = is_known ? failure_.facts.images->at(image) : std::vector<Facts::Holder>{};
     NodeIds lost, left;
@@ -262,7 +262,7 @@ class ServiceOutage {
 
 // A cron job has no task between its runs, and needs its image for the next one.
 void check_cron_image(const Failure& failure, const Service& job, Report& report) {
-  const std::string& image = image_of_new_tasks(job.spec());
+  const std::string image = image_pins::pin_or_name(job.spec().task());
   const auto leave_unchecked = [&](Unchecked topic) { report.unchecked[topic].insert(job.spec().name()); };
   if (!failure.facts.images || !failure.facts.images->contains(image)) return leave_unchecked(Unchecked::images);
   const std::vector<Facts::Holder>& holders = failure.facts.images->at(image);
@@ -296,11 +296,6 @@ void sort_findings(Report& report) {
 }
 
 }  // namespace
-
-const std::string& image_of_new_tasks(const ServiceSpec& spec) {
-  const ExactImage* pinned = image_pins::pinned(spec.task());
-  return pinned != nullptr ? pinned->id() : spec.task().container().image();
-}
 
 bool lacks_majority(const Failure& failure) {
   const Majority majority = majority_of(failure);

@@ -14,8 +14,6 @@ struct Failure {
   const NodeIds& failed;
 };
 
-const std::string& image_of_new_tasks(const ServiceSpec& spec);  // the pinned id, else the name
-
 bool lacks_majority(const Failure& failure);
 Report report_without_leader(const Failure& failure);  // nothing is replaced
 Report report_of(const Failure& failure, const View& after);

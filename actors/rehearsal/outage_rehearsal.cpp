@@ -8,6 +8,7 @@
 #include "actors/plan/service/slots.h"
 #include "actors/rehearsal/outage_findings.h"
 #include "actors/rehearsal/virtual_copy.h"
+#include "events/domain/image_pins.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/volume.h"
@@ -63,7 +64,7 @@ bool has_live_tasks(const View& view, const NodeIds& nodes) {
 std::vector<std::string> images_to_locate(const View& view) {
   std::set<std::string> images;
   for (const ServicePtr& each : view.services())
-    if (!service::is_global(each->spec())) images.insert(image_of_new_tasks(each->spec()));
+    if (!service::is_global(each->spec())) images.insert(image_pins::pin_or_name(each->spec().task()));
   return {images.begin(), images.end()};
 }
 

@@ -5,6 +5,7 @@
 
 #include "events/base/ascii.h"
 #include "events/domain/image_reference.h"
+#include "events/domain/image_runs.h"
 
 namespace skein::image_pins {
 namespace {
@@ -20,6 +21,16 @@ bool is_hex_of(std::size_t digits, std::string_view text) {
          std::ranges::all_of(text, [](char c) { return is_digit(c) || (c >= 'a' && c <= 'f'); });
 }
 
+std::string_view after_at_sign(std::string_view text) { return text.substr(text.find('@') + 1); }
+
+ImagePin pin_for(const TaskSpec& spec, const ExactImage& image) {
+  ImagePin made;
+  *made.mutable_image() = image;
+  made.set_reference(spec.container().image());
+  made.set_force_update(spec.force_update());
+  return made;
+}
+
 }  // namespace
 
 bool is_image_id(std::string_view text) {
@@ -30,10 +41,19 @@ std::string short_image_id(std::string_view id) {
   return std::string{id.substr(id.starts_with(kIdPrefix) ? kIdPrefix.size() : 0, kShortIdDigits)};
 }
 
+std::string short_image_id(const ExactImage& image) {
+  return short_image_id(image.id().empty() ? identity_of(image) : std::string_view{image.id()});
+}
+
 bool is_short_image_id(std::string_view text) { return is_hex_of(kShortIdDigits, text); }
 
-Result<void> check(const ExactImage& image) {
-  if (!is_image_id(image.id())) return invalid("the id of a pinned image must be sha256: and 64 hex digits");
+bool is_movable(std::string_view reference) {
+  return !reference.empty() && !reference.contains('@') && !is_image_id(reference) && !is_hex_of(kIdDigits, reference);
+}
+
+static Result<void> check_image(const ExactImage& image, bool needs_id) {
+  if ((needs_id || !image.id().empty()) && !is_image_id(image.id()))
+    return invalid("the id of a pinned image must be sha256: and 64 hex digits");
   const std::string& digest = image.digest();
   const bool is_digest =
       digest.size() <= kDigestBytesMax && digest.find('@') != std::string::npos && is_image_reference(digest);
@@ -45,15 +65,23 @@ Result<void> check(const ExactImage& image) {
   return {};
 }
 
+Result<void> check(const ExactImage& image) { return check_image(image, true); }
+
 Result<void> check_pin(const ContainerSpec& container) {
-  return container.has_pin() ? check(container.pin().image()) : Result<void>{};
+  const ExactImage& image = container.pin().image();
+  return container.has_pin() ? check_image(image, image.digest().empty()) : Result<void>{};
+}
+
+std::string_view identity_of(const ExactImage& image) {
+  return image.digest().empty() ? std::string_view{image.id()} : after_at_sign(image.digest());
+}
+
+bool is_same_image(const ExactImage& a, const ExactImage& b) {
+  return identity_of(a) == identity_of(b) || (!a.id().empty() && a.id() == b.id());
 }
 
 void pin(ServiceSpec& spec, const ExactImage& image) {
-  ImagePin made;
-  *made.mutable_image() = image;
-  made.set_reference(spec.task().container().image());
-  made.set_force_update(spec.task().force_update());
+  ImagePin made = pin_for(spec.task(), image);
   *spec.mutable_task()->mutable_container()->mutable_pin() = std::move(made);
 }
 
@@ -64,9 +92,14 @@ const ExactImage* pinned(const TaskSpec& spec) {
   return holds ? &container.pin().image() : nullptr;
 }
 
-const std::string& pin_or_name(const TaskSpec& spec) {
-  const ExactImage* image = pinned(spec);
-  return image != nullptr ? image->id() : spec.container().image();
+// The repository is that of the spec, whatever a node has reported.
+std::string exact_name(const ImagePin& pin) {
+  if (!pin.image().id().empty()) return pin.image().id();
+  return pin.reference().substr(0, pin.reference().find('@')) + "@" + std::string{identity_of(pin.image())};
+}
+
+std::string pin_or_name(const TaskSpec& spec) {
+  return pinned(spec) != nullptr ? exact_name(spec.container().pin()) : spec.container().image();
 }
 
 void drop_outdated(ServiceSpec& spec) {
@@ -74,21 +107,30 @@ void drop_outdated(ServiceSpec& spec) {
     spec.mutable_task()->mutable_container()->clear_pin();
 }
 
+ImagePin adopt(const TaskSpec& spec, const ExactImage& ran) {
+  ImagePin made = pin_for(spec, ran);
+  made.set_adopted(true);
+  if (ran.digest().empty()) return made;
+  made.mutable_image()->clear_id();
+  made.mutable_image()->clear_architecture();
+  return made;
+}
+
+// A run spans the versions between two that had its image, so the one that began last is the closest.
+std::shared_ptr<const ImagePin> adopt_from_runs(const SpecVersion& spec, const ServiceImages* images) {
+  const TaskSpec& task = spec.spec().task();
+  if (images == nullptr || pinned(task) != nullptr || !is_movable(task.container().image())) return nullptr;
+  const ImageRun* closest = nullptr;
+  for (const ImageRun& run : images->runs())
+    if (run.reference() == task.container().image() && image_runs::covers(run, spec.version()) &&
+        (closest == nullptr || run.first_version() >= closest->first_version()))
+      closest = &run;
+  return closest == nullptr ? nullptr : std::make_shared<const ImagePin>(adopt(task, closest->image()));
+}
+
 bool supplies_images(const Node& node) {
   const auto shares = [](const Label& label) { return label.key() == "skein.images" && label.value() == "share"; };
   return node.role() == MANAGER || std::ranges::any_of(node.spec().labels(), shares);
-}
-
-// Every spec is shown with the runtime, and clients send it back. Those that write a spec leave it out.
-std::string inherit(ServiceSpec& wanted, const ServiceSpec& current) {
-  if (wanted.task().runtime().empty() || !wanted.task().has_container() || pinned(current.task()) == nullptr) return {};
-  *wanted.mutable_task()->mutable_container()->mutable_pin() = current.task().container().pin();
-  drop_outdated(wanted);
-  const ExactImage* image = pinned(wanted.task());
-  if (image == nullptr) return {};
-  return "service " + current.name() + " keeps image " + short_image_id(image->id()) +
-         ", to which it was reverted; to run the present " + current.task().container().image() +
-         ", update it with --force";
 }
 
 }  // namespace skein::image_pins

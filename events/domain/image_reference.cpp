@@ -123,4 +123,10 @@ bool is_image_reference(std::string_view text) {
   return is_name(text);
 }
 
+std::string_view registry_of(std::string_view reference) {
+  const std::string_view first = reference.substr(0, reference.find('/'));
+  const bool is_named = first.size() < reference.size() && looks_like_domain(first) && first != "index.docker.io";
+  return is_named ? first : "docker.io";
+}
+
 }  // namespace skein

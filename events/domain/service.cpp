@@ -6,6 +6,7 @@
 #include "events/domain/canary.h"
 #include "events/domain/erased_values.h"
 #include "events/domain/image_pins.h"
+#include "events/domain/image_reference.h"
 #include "events/domain/sequence.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/spec/service_spec.h"
@@ -49,14 +50,11 @@ std::uint64_t set_by_user_at(const Service& state) {
   return state.user_spec_version() != 0 ? state.user_spec_version() : state.spec_version();
 }
 
-// The credential an update without one goes on with.
-const std::string& inherited_auth(const Service& state, const UpdateService& command) {
-  return auth_of(command.auth_from() == UpdateService::PREVIOUS_SPEC ? state.previous_spec() : state.spec());
-}
-
 bool says_the_same(ServiceSpec a, ServiceSpec b) {
   set_auth(a, {});
   set_auth(b, {});
+  if (a.task().has_container() && b.task().has_container() && !task_specs_differ(a.task(), b.task()))
+    for (ServiceSpec* spec : {&a, &b}) spec->mutable_task()->mutable_container()->clear_pin();
   return same(a, b);
 }
 
@@ -184,6 +182,15 @@ void fold(Service& state, const ServiceRolledBack& rolled, const RecordHead& hea
 }  // namespace
 
 const std::string& auth_of(const ServiceSpec& spec) { return spec.task().container().pull().auth_payload(); }
+
+std::string auth_for(const ServiceSpec& spec, std::string_view image) {
+  return registry_of(image) == registry_of(spec.task().container().image()) ? auth_of(spec) : std::string{};
+}
+
+std::string inherited_auth(const Service& state, const UpdateService& command) {
+  return auth_for(command.auth_from() == UpdateService::PREVIOUS_SPEC ? state.previous_spec() : state.spec(),
+                  command.spec().task().container().image());
+}
 
 bool is_global(const ServiceSpec& spec) { return spec.has_global() || spec.has_global_job(); }
 

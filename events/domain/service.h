@@ -35,7 +35,9 @@ bool is_replicated(const ServiceSpec& spec);  // replicated service (a spec with
 bool is_job(const ServiceSpec& spec);
 bool has_one_slot(const ServiceSpec& spec);  // one replica, or a job with one completion
 
-const std::string& auth_of(const ServiceSpec& spec);  // the digest of its registry login; empty: none
+const std::string& auth_of(const ServiceSpec& spec);                    // the digest of its registry login; empty: none
+std::string auth_for(const ServiceSpec& spec, std::string_view image);  // the same, if the image is of that registry
+std::string inherited_auth(const Service& state, const UpdateService& command);  // of an update that brings none
 
 // The networks the tasks attach to: the task's list, else the legacy one of the service.
 const google::protobuf::RepeatedPtrField<NetworkAttachmentConfig>& networks(const ServiceSpec& spec);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "events/domain/image_pins.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/stamp.h"
 
@@ -12,6 +13,9 @@ namespace {
 TaskSpec essence(const TaskSpec& spec) {
   TaskSpec task = spec;
   task.mutable_container()->clear_pull();
+  task.mutable_container()->clear_pin();
+  if (const ExactImage* image = image_pins::pinned(spec); image != nullptr && !spec.container().pin().adopted())
+    task.mutable_container()->mutable_image()->append("@").append(image_pins::identity_of(*image));  // as clients do
   if (task.runtime() == "container") task.clear_runtime();  // clients send back the default that they are shown
   // Their order has no effect, and `docker service update` sorts them even if it changes only a label.
   auto& mounts = *task.mutable_container()->mutable_mounts();

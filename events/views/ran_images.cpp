@@ -28,13 +28,16 @@ std::set<const ImageRun*> current_runs(const View& view, const Service& service,
 }  // namespace
 
 std::vector<ExactImage> ran_images(const View& view, const Service& service) {
-  if (const ExactImage* pinned = image_pins::pinned(service.spec().task())) return {*pinned};
+  const ExactImage* pinned = image_pins::pinned(service.spec().task());
+  if (pinned != nullptr && !pinned->id().empty()) return {*pinned};
   const ServiceImages* images = view.images_of(service.id());
   if (images == nullptr) return {};
   const std::set<const ImageRun*> current = current_runs(view, service, *images);
   std::vector<ExactImage> found;
   for (auto run = images->runs().rbegin(); run != images->runs().rend(); ++run) {
-    if (current.empty() && run->reference() == service.spec().task().container().image()) return {run->image()};
+    const bool is_of_spec = run->reference() == service.spec().task().container().image() &&
+                            (pinned == nullptr || image_pins::is_same_image(*pinned, run->image()));
+    if (current.empty() && is_of_spec) return {run->image()};
     if (current.contains(&*run)) found.push_back(run->image());
   }
   return found;
@@ -42,8 +45,7 @@ std::vector<ExactImage> ran_images(const View& view, const Service& service) {
 
 std::optional<ExactImage> image_to_pin(const View& view, const Service& service) {
   if (const ExactImage* pinned = image_pins::pinned(service.spec().task())) return *pinned;
-  const std::string& reference = service.spec().task().container().image();
-  if (reference.find('@') != std::string::npos || image_pins::is_image_id(reference)) return std::nullopt;
+  if (!image_pins::is_movable(service.spec().task().container().image())) return std::nullopt;
   const std::vector<ExactImage> images = ran_images(view, service);
   const auto differs = [&](const ExactImage& image) { return image.architecture() != images.front().architecture(); };
   if (images.empty() || std::ranges::any_of(images, differs)) return std::nullopt;

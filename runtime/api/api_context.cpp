@@ -5,6 +5,7 @@
 #include "events/domain/access.h"
 #include "events/views/aggregates.h"
 #include "runtime/api/command_checks.h"
+#include "runtime/api/image_resolution.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/streams/container_notices.h"
 #include "runtime/api/web_guard.h"
@@ -114,7 +115,9 @@ Result<Outcome> submit(const ApiContext& context, Gateway& gateway, Command comm
   const Caller caller = caller_of(request);
   if (Result<void> may = admit_command(context.checks, context.networks, caller, command, gateway); !may)
     return may.refusal();
+  std::string warning = resolve_image(command, context.images, gateway);
   Outcome outcome = gateway.submit(std::move(command), caller);
+  if (!warning.empty()) outcome.add_warnings(std::move(warning));
   const auto code = static_cast<Errc>(outcome.code());
   if (code != Errc::ok) return as_rpc_error(code, outcome.text());
   return outcome;

@@ -10,8 +10,7 @@ namespace skein {
 
 struct ContainerDefaults {
   std::vector<Ulimit> ulimits;
-  LogDriver log;            // for containers without a driver; its options also for those that name the same driver
-  bool limit_logs = false;  // json-file logs without max-size get one
+  LogDriver log;  // for containers without a driver; its options also for those that name the same driver
   std::int64_t kept_output_bytes = 0, kept_output_ns = 0;  // the budget of logs/kept_output.h
   DnsConfig dns;                                           // empty parts: the node's settings
   std::int64_t shm_bytes = std::int64_t{64} << 20;

@@ -216,6 +216,7 @@ Result<ContainerInfo> CrunExecutor::Core::remove_now(const std::string& task, An
   if (const Result<void> sent = forwarders_.end(*container); !sent) return sent.refusal();
   if (!is_standalone(container->record) && container->record.task && container->record.started.ns != 0)
     options_.images->note_task_use(container->record.image_id, container->record.task->service_name(), system_time());
+  if (is_standalone(container->record)) options_.images->note_use(container->record.image_id);
   if (!is_standalone(container->record)) kept_.keep(table_.get(task).value_or(*container));  // with its end
   take_down(*container);
   table_.erase(task);

@@ -170,13 +170,14 @@ CrunExecutor::Core::~Core() {
 
 void CrunExecutor::Core::begin(Order order) {
   const auto task = order.request.task->id();
-  if (!options_.defaults.log.name().empty() || options_.defaults.limit_logs) {
-    edit_task(order.request, [&](AssignedTask& whole) {
-      LogDriver& log = *whole.mutable_spec()->mutable_log_driver();
-      log = with_defaults(std::move(log), options_.defaults.log);
-      if (options_.defaults.limit_logs) log = with_size_limit(std::move(log));
-    });
-  }
+  edit_task(order.request, [&](AssignedTask& whole) {
+    LogDriver& log = *whole.mutable_spec()->mutable_log_driver();
+    log = with_size_limit(with_defaults(std::move(log), options_.defaults.log));
+    if (!is_adopted_from_other_architecture(whole.spec().container())) return;
+    ContainerSpec& container = *whole.mutable_spec()->mutable_container();
+    container.set_image(container.pin().reference());
+    container.clear_pin();
+  });
   lanes_.post(task, [this, order = std::move(order)](Turn turn) {
     WorkPool& pool = pool_to_create(order.request);
     if (pool.is_current()) return prepare_now(order, std::move(turn));
@@ -227,8 +228,9 @@ void CrunExecutor::Core::prepare_now(const Order& order, Turn turn) {
     resume_postponed(order.request, *there);
     return order.done(with_image(there->info(), there->record, *options_.images));
   }
-  const auto image = options_.images->find(order.request.task->spec().container().image());
-  if (image) {
+  const ContainerSpec& spec = order.request.task->spec().container();
+  const auto image = options_.images->find(spec.image());
+  if (image && (order.request.standalone || !may_have_moved(spec, *image))) {
     attempts().forget(pull_subject(*order.request.task));
     return order.done(make(order, image->id));
   }
@@ -276,9 +278,10 @@ void CrunExecutor::Core::pull_then_make(const Order& order, Turn turn) {
 
 // An image that is stored is used even if the pull has failed.
 Result<ContainerInfo> CrunExecutor::Core::make_pulled(const Order& order, const TaskPulls::Outcome& pulled) {
-  const auto& reference = order.request.task->spec().container().image();
+  const ContainerSpec& spec = order.request.task->spec().container();
+  const std::string& reference = name_of_image(spec);
   if (!pulled) return Refusal{Errc::unavailable, "the task was stopped while it waited for image " + reference};
-  const auto image = options_.images->find(reference);
+  const auto image = find_task_image(spec, *options_.images);
   if (image) return make(order, image->id);
   if (image.refusal().code == Errc::fault) return image.refusal();  // it is here, but set aside
   return Refusal{Errc::not_found, "No such image: " + reference + (*pulled ? "" : ": " + pulled->refusal().text)};

@@ -13,10 +13,24 @@
 #include "runtime/attempts/caught.h"
 #include "runtime/containers/oci/templates.h"
 #include "runtime/containers/standalone_spec.h"
+#include "runtime/containers/task_images.h"
 #include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
+
+// Releases before 0.4 made containers whose log has no limit, although nobody had asked for that.
+void limit_older_log(AssignedTaskPtr& task, LogSettings& log) {
+  const LogDriver limited = with_size_limit(task->spec().log_driver());
+  if (log.driver != "json-file" || limited.options_size() == task->spec().log_driver().options_size()) return;
+  const Result<LogSettings> settings = log_settings(limited);
+  if (!settings) return;
+  log.max_size = settings->max_size;
+  log.max_file = settings->max_file;
+  auto changed = std::make_shared<AssignedTask>(*task);
+  *changed->mutable_spec()->mutable_log_driver() = limited;
+  task = std::move(changed);
+}
 
 // One container's folder.
 class ContainerFolder {
@@ -33,6 +47,7 @@ class ContainerFolder {
     ContainerRecord loaded;
     const Result<AssignedTaskPtr> task = step("task", [&] {
       Result<AssignedTaskPtr> stored = load_task(dir_);
+      if (stored && record) limit_older_log(*stored, record->log);
       if (stored) set_stored_task(loaded, *stored);
       return stored;
     });
@@ -100,7 +115,7 @@ class ContainerFolder {
     record.id = id_;
     record.task_id = task != nullptr ? task->id() : id_;
     record.name = task != nullptr ? task_name(*task) : id_.substr(0, 12);
-    if (task != nullptr) record.image = task->spec().container().image();
+    if (task != nullptr) record.image = name_of_image(task->spec().container());
     struct stat info = {};
     ::stat(dir_.c_str(), &info);
     record.created.ns = record.started.ns = info.st_mtim.tv_sec * kSecondNs;

@@ -5,6 +5,7 @@
 #include <nlohmann/json_fwd.hpp>
 #include <utility>
 
+#include "runtime/images/manifest.h"
 #include "runtime/images/reference.h"
 
 namespace skein {
@@ -16,15 +17,42 @@ bool is_same_repository(const std::string& a, const std::string& b) {
   return first && second && first->name() == second->name();
 }
 
-// The credentials of the service are for the repository that its spec names, so a digest of another one does not count.
-std::string digest_in_repository(const Image& image, const ContainerSpec& spec) {
-  const std::string& named = spec.has_pin() ? spec.pin().reference() : spec.image();
+}  // namespace
+
+const std::string& name_of_image(const ContainerSpec& spec) {
+  return spec.has_pin() ? spec.pin().reference() : spec.image();
+}
+
+// The credentials of a service are for the repository that its spec names, so a digest of another one does not count.
+std::string digest_in_repository(const Image& image, const std::string& name) {
   const auto found =
-      std::ranges::find_if(image.digests, [&](const std::string& digest) { return is_same_repository(digest, named); });
+      std::ranges::find_if(image.digests, [&](const std::string& digest) { return is_same_repository(digest, name); });
   return found == image.digests.end() ? std::string{} : *found;
 }
 
-}  // namespace
+ExactImage exact_image(const Image& image, const std::string& name) {
+  ExactImage exact;
+  exact.set_id(image.id);
+  exact.set_digest(digest_in_repository(image, name));
+  exact.set_architecture(image.architecture);
+  return exact;
+}
+
+bool may_have_moved(const ContainerSpec& spec, const Image& stored) {
+  return stored.own_since.ns == 0 && !spec.image().contains('@') && !digest_in_repository(stored, spec.image()).empty();
+}
+
+Result<Image> find_task_image(const ContainerSpec& spec, const ImageStore& images) {
+  Result<Image> image = images.find(spec.image());
+  if (image || !spec.pin().adopted()) return image;
+  Result<Image> own = images.find(spec.pin().reference());
+  return own && own->own_since.ns != 0 ? own : image;
+}
+
+bool is_adopted_from_other_architecture(const ContainerSpec& spec) {
+  const std::string& architecture = spec.pin().image().architecture();
+  return spec.pin().adopted() && !architecture.empty() && architecture != images::this_platform().architecture;
+}
 
 Result<void> pull_task_image(const ContainerSpec& spec, const RegistryCredentials& credentials, ImageStore& images,
                              const std::stop_token& stop) {
@@ -46,11 +74,7 @@ ContainerInfo with_image(ContainerInfo info, const ContainerRecord& container, c
   if (!container.task || container.image_id.empty()) return info;
   const Result<Image> image = images.find(container.image_id);
   if (!image) return info;
-  auto exact = std::make_shared<ExactImage>();
-  exact->set_id(image->id);
-  exact->set_digest(digest_in_repository(*image, container.task->spec().container()));
-  exact->set_architecture(image->architecture);
-  info.image = std::move(exact);
+  info.image = std::make_shared<ExactImage>(exact_image(*image, name_of_image(container.task->spec().container())));
   return info;
 }
 

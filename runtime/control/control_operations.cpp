@@ -21,6 +21,7 @@ constexpr std::array kControlOperations{
     grpc_call("SubmitMany", "submit", Effect::quiet),
     grpc_call("Query", "read", Effect::read),
     grpc_call("CopyState", "rehearse", Effect::read),
+    grpc_call("PinImage", "rehearse", Effect::read),
     grpc_call("Subscribe", "log tail", Effect::read),
     grpc_call("Why", "why", Effect::read),
     grpc_call("Diff", "diff", Effect::read),

@@ -19,7 +19,7 @@ struct ControlServer::State {
   explicit State(Options its_options)
       : options{std::move(its_options)},
         service{{options.gateway, options.node, options.networks, options.containers, options.rng, principals,
-                 options.audit, options.checks, options.on_answer, options.find_in_registry}} {}
+                 options.audit, options.checks, options.on_answer, options.find_in_registry, options.images}} {}
 
   void admit(int fd, const Peer& peer) {
     UniqueFd client{fd};

@@ -31,6 +31,7 @@ namespace skein {
 class ContainerDirectory;
 class Gateway;
 class HttpServer;
+class ImageStore;
 class LocalNetworks;
 class LogAudit;
 class NodeControl;
@@ -53,6 +54,7 @@ class ControlServer {
     // See ControlService::Ports.
     std::function<Result<void>(const std::string& reference, const std::string& auth)> find_in_registry = {};
     std::optional<std::string> group = {};  // whose members may use the socket, as for listen_unix()
+    ImageStore* images = nullptr;           // see ControlService::Ports
   };
   static Result<std::unique_ptr<ControlServer>> start(Options options);
   ~ControlServer();

@@ -16,6 +16,7 @@
 #include "events/views/encoded_field.h"
 #include "runtime/api/access_objects.h"
 #include "runtime/api/command_checks.h"
+#include "runtime/api/image_resolution.h"
 #include "runtime/api/random_name.h"
 #include "runtime/control/answer_pages.h"
 #include "runtime/control/control_operations.h"
@@ -197,7 +198,7 @@ Command ControlService::complete(Gateway& gateway, Command command) {
   return command;
 }
 
-void ControlService::submit(Gateway& gateway, const Caller& caller, Command command,
+void ControlService::submit(const std::shared_ptr<Gateway>& gateway, const Caller& caller, Command command,
                             std::function<void(const Outcome&)> reply) {
   if (command.id().size() > kCommandIdMax)
     return reply(refused(command.id(), {Errc::invalid, "the id of a command has at most 1024 bytes"}));
@@ -210,9 +211,32 @@ void ControlService::submit(Gateway& gateway, const Caller& caller, Command comm
       answer(outcome);
     };
   }
-  if (Result<void> may = admit_command(ports_.checks, ports_.networks, caller, command, gateway); !may)
+  if (Result<void> may = admit_command(ports_.checks, ports_.networks, caller, command, *gateway); !may)
     return reply(refused(command.id(), may.refusal()));
-  gateway.submit_then(complete(gateway, std::move(command)), caller, std::move(reply));
+  command = complete(*gateway, std::move(command));
+  if (ports_.images == nullptr || !(command.has_create_service() || command.has_update_service()))
+    return gateway->submit_then(std::move(command), caller, std::move(reply));
+  const std::string lane = command.update_service().service_id() + command.create_service().spec().name();
+  auto resolve = [this, gateway, caller, command = std::move(command), reply](const Lanes::Turn&) mutable {
+    const std::string warning = resolve_image(command, *ports_.images, *gateway);
+    gateway->submit_then(std::move(command), caller, [warning, reply](Outcome outcome) {
+      if (outcome.code() == 0 && !warning.empty()) outcome.add_warnings(warning);
+      reply(outcome);
+    });
+  };
+  resolutions_.post(lane, std::move(resolve));
+}
+
+grpc::Status ControlService::PinImage(grpc::ServerContext* context, const control::SubmitRequest* request,
+                                      PinnedImage* reply) {
+  const auto gateway = gateway_for(*context, __func__);
+  if (!gateway) return to_status(gateway.refusal());
+  Command command = request->command();
+  const ServiceSpec* spec = spec_to_resolve(command);
+  if (spec == nullptr || ports_.images == nullptr) return grpc::Status::OK;
+  reply->set_warning(resolve_image(command, *ports_.images, **gateway));
+  if (spec->task().container().has_pin()) *reply->mutable_pin() = spec->task().container().pin();
+  return grpc::Status::OK;
 }
 
 Result<ControlService::Submit> ControlService::submitter(const grpc::ServerContext& context) {
@@ -220,7 +244,7 @@ Result<ControlService::Submit> ControlService::submitter(const grpc::ServerConte
   if (!caller) return caller.refusal();
   if (!ports_.gateway()) return no_manager(ports_.node.state());
   return Submit{[this, caller = *caller](Command command, const std::function<void(const Outcome&)>& reply) {
-    if (const auto gateway = ports_.gateway()) return submit(*gateway, caller, std::move(command), reply);
+    if (const auto gateway = ports_.gateway()) return submit(gateway, caller, std::move(command), reply);
     reply(refused(command.id(), no_manager(ports_.node.state())));
   }};
 }

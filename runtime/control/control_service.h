@@ -18,8 +18,11 @@
 #include "runtime/containers/container_directory.h"
 #include "runtime/containers/local_networks.h"
 #include "runtime/control/principals.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
+
+class ImageStore;
 
 // Commands are answered by SubmitCall and SubmitStream, so that many wait without a thread each.
 using AsyncControlService =
@@ -39,8 +42,15 @@ class ControlService final : public AsyncControlService {
     std::function<void(const Caller&, const Command&, const Outcome&)> on_answer = {};
     // Whether a registry has this image; `auth` as in X-Registry-Auth. Empty: no registry is asked.
     std::function<Result<void>(const std::string& reference, const std::string& auth)> find_in_registry = {};
+    ImageStore* images = nullptr;  // null: the images of services are not resolved
   };
   explicit ControlService(Ports ports) : ports_{std::move(ports)} {}
+  ~ControlService() override {
+    resolutions_.wait_until_idle();
+    resolvers_.close();
+  }
+  ControlService(const ControlService&) = delete;
+  ControlService& operator=(const ControlService&) = delete;
   void end_streams() { ending_ = true; }
 
   // Must not block; replies once, from any thread.
@@ -52,6 +62,8 @@ class ControlService final : public AsyncControlService {
                      grpc::ServerWriter<control::Answer>* out) override;
   grpc::Status CopyState(grpc::ServerContext* context, const control::Moment* request,
                          grpc::ServerWriter<control::StatePart>* out) override;
+  grpc::Status PinImage(grpc::ServerContext* context, const control::SubmitRequest* request,
+                        PinnedImage* reply) override;
   grpc::Status Subscribe(grpc::ServerContext* context, const control::SubscribeRequest* request,
                          grpc::ServerWriter<control::RecordBatch>* out) override;
   grpc::Status Verify(grpc::ServerContext* context, const control::VerifyRequest* request,
@@ -105,12 +117,16 @@ class ControlService final : public AsyncControlService {
   std::function<bool()> gone(const grpc::ServerContext& context, const std::shared_ptr<Gateway>& gateway) const;
   grpc::Status end_of_stream(const Result<void>& done, const std::shared_ptr<Gateway>& gateway) const;
   Command complete(Gateway& gateway, Command command);
-  void submit(Gateway& gateway, const Caller& caller, Command command, std::function<void(const Outcome&)> reply);
+  void submit(const std::shared_ptr<Gateway>& gateway, const Caller& caller, Command command,
+              std::function<void(const Outcome&)> reply);
   Result<void> answer(Gateway& gateway, const control::Question& question, grpc::ServerWriter<control::Answer>& out);
 
   Ports ports_;
   std::atomic<bool> ending_{false};
   std::atomic<int> followers_{0};  // follower_count.h
+  // A registry may take long to answer. The commands of one service keep their order.
+  WorkPool resolvers_{4, WorkPool::Stalls::replaced};
+  Lanes resolutions_{resolvers_};
 };
 
 }  // namespace skein

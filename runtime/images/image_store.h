@@ -216,8 +216,8 @@ class ImageStore {
   // What the leader says. It is stored, so that it also holds while no leader is in reach.
   virtual void set_retention(const PruneRules&) {}
   virtual std::map<std::string, KeptImage> kept(WallTime /*now*/) const { return {}; }  // by id
-  // Notes which images are not `in_use` (ids), and returns those that have been unused for PruneRules::keep_ns. Never one
-  // that is kept(), or that has a name that a user gave it here.
+  // Notes which images are not `in_use` (ids), and returns those that have been unused for PruneRules::keep_ns. Never
+  // one that is kept(), or that has a name that a user gave it here.
   virtual std::vector<Image> expired(const std::set<std::string>& /*in_use*/, WallTime /*now*/) { return {}; }
   virtual void note_use(const std::string& /*id*/) {}  // between two calls of expired()
   // For pulls and pushes that begin from now on.

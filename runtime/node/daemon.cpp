@@ -145,7 +145,6 @@ Result<void> Daemon::open_executor(const HostFacts& facts) {
   containers.attempts = attempts_;
   containers.node_hostname = facts.hostname;
   containers.defaults = std::move(*defaults);
-  containers.defaults.limit_logs = ::access((config_.data_root + kLimitLogsFile).c_str(), F_OK) == 0;
   containers.plugins = plugin_folders(config_.plugin_dir);
   containers.init_path = config_.init_path;
   containers.failure_lines = config_.failure_lines;
@@ -266,6 +265,7 @@ Result<void> Daemon::open_components() {
   facts_ = std::make_unique<CurrentFacts>(config_, std::move(facts));
   sampler_ = std::make_unique<UsageSampler>(executor_->directory(), executor_->live(), clock_, config_.data_root);
   SwarmParts parts = swarm_parts();
+  parts.claims = &actors_->engine();
   parts.usage = std::bind_front(&UsageSampler::ask, sampler_.get());
   Result<std::unique_ptr<SwarmNode>> node = SwarmNode::open(std::move(parts), std::move(*found));
   if (!node) return node.refusal();
@@ -347,7 +347,7 @@ Result<void> Daemon::open_control() {
                               const Result<Distribution> found = images_->distribution({reference, "", *credentials});
                               return found ? Result<void>{} : found.refusal();
                             },
-                            config_.group});
+                            config_.group, images_.get()});
   if (!control) return control.refusal();
   control_ = std::move(*control);
   control_tunnel_.open([this](int fd, const Peer& peer) { control_->serve_calls(fd, peer); });

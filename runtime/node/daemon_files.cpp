@@ -11,7 +11,6 @@ Result<std::string> engine_id(const std::string& data_root, Rng& rng) {
   const std::string path = data_root + "/engine-id";
   std::string id;
   if (std::ifstream{path} >> id) return id;
-  if (Result<void> marked = replace_file(data_root + kLimitLogsFile, ""); !marked) return marked.refusal();
   id = random_id(rng);
   if (Result<void> written = replace_file(path, id + "\n"); !written) return written.refusal();
   return id;

@@ -8,9 +8,6 @@
 
 namespace skein {
 
-// A data root without an engine id is new, and gets this file. Others keep whole logs, which their users may count on.
-inline constexpr const char* kLimitLogsFile = "/limit-logs";
-
 // Reads the engine's id from the data root, or creates it.
 Result<std::string> engine_id(const std::string& data_root, Rng& rng);
 

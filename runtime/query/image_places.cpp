@@ -25,8 +25,9 @@ std::optional<NumberedPlaces> read_places(LogInflow& inflow, const Node& node, s
     for (const wire::TaskLogLine& line : lines->lines()) {
       const auto number = static_cast<std::size_t>(line.at_ns());
       if (number >= asked || (!places.empty() && number <= places.back().first)) return std::nullopt;
-      places.emplace_back(
-          number, ImagePlace{node.id(), line.task_id(), !line.text().empty(), image_pins::supplies_images(node)});
+      places.emplace_back(number,
+                          ImagePlace{node.id(), line.task_id(), !line.text().empty(), image_pins::supplies_images(node),
+                                     WallTime{line.own_since_ns()}, line.architecture()});
     }
     if (lines->end()) return places;
   }
@@ -40,6 +41,13 @@ bool knows_exact_images(const Node& node) {
 }
 
 Result<ImagePlaces> locate_images(Gateway& gateway, const std::vector<std::string>& references) {
+  std::vector<NodePtr> nodes;
+  gateway.read([&](const View& view) { nodes = view.nodes(); });
+  return locate_images(gateway, references, nodes);
+}
+
+Result<ImagePlaces> locate_images(Gateway& gateway, const std::vector<std::string>& references,
+                                  const std::vector<NodePtr>& nodes) {
   if (references.size() > kImagesAskedMax)
     return invalid("at most " + std::to_string(kImagesAskedMax) + " images can be located at once");
   ImagePlaces found;
@@ -47,8 +55,6 @@ Result<ImagePlaces> locate_images(Gateway& gateway, const std::vector<std::strin
   for (const std::string& reference : references)
     if (found.of.try_emplace(reference).second) order.add_images_asked(reference);
   if (found.of.empty()) return found;
-  std::vector<NodePtr> nodes;
-  gateway.read([&](const View& view) { nodes = view.nodes(); });
   std::vector<std::unique_ptr<LogInflow>> answers;
   for (const NodePtr& node : nodes) {
     order.set_node_id(node->id());

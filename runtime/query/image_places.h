@@ -20,6 +20,8 @@ struct ImagePlace {
   std::string image_id;
   bool from_registry = false;  // the node knows a digest of it at a registry
   bool supplies = true;        // other nodes can get it from this one
+  WallTime own_since = {};     // as Image has it, for the name that was asked
+  std::string architecture = {};
 };
 
 struct ImagePlaces {
@@ -29,6 +31,8 @@ struct ImagePlaces {
 
 // `references`: names or ids of images. Refused: there are more than kImagesAskedMax.
 Result<ImagePlaces> locate_images(Gateway& gateway, const std::vector<std::string>& references);
+Result<ImagePlaces> locate_images(Gateway& gateway, const std::vector<std::string>& references,
+                                  const std::vector<NodePtr>& nodes);  // asks only these
 
 // Whether the node answers such questions, and reports the images of its tasks: releases after 0.2 do.
 bool knows_exact_images(const Node& node);

@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <utility>
 
-#include "events/domain/problems.h"
 #include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/task_sandboxes.h"
 #include "runtime/swarm/backup_images.h"
@@ -22,21 +21,6 @@ std::vector<std::string> ignored_managers(const NodeFile& own) {
   for (const wire::ManagerAddress& manager : own.restore->former)
     if (manager.node_id() != own.node_id) ids.push_back(manager.node_id());
   return ids;
-}
-
-ProblemList own_problems(bool is_disk_low) {
-  ProblemList all;
-  if (!is_disk_low) return all;
-  Problem& problem = *all.add_problems();
-  problem.set_code(std::string{problems::kDiskLow});
-  problem.set_why("the disk of the data root has less than 10 % of its space or 5 % of its inodes left");
-  return all;
-}
-
-PruneRules prune_rules(const ImageRetention& retention) {
-  PruneRules rules{retention.keep_ns(), {}};
-  for (const TaggedImage& tagged : retention.tagged()) rules.tagged.emplace(tagged.image(), tagged.tag());
-  return rules;
 }
 
 }  // namespace
@@ -100,8 +84,7 @@ void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found, W
     renewal_.follow(news);
     if (news.drill_since() != 0) note_drill(parts_.settings.data_root, parts_.dir(), news.drill_since());
     if (!news.has_role() && !news.warning().empty()) removal_watch_.leader_is_missing();
-    if (news.has_image_retention())
-      rules_writer_.post([this, rules = prune_rules(news.image_retention())] { parts_.images.set_retention(rules); });
+    if (news.has_image_retention()) image_expiry_.follow(news.image_retention());
   };
   node.give_up = parts_.give_up;
   system_ = NodeSystem::start(std::move(node));
@@ -122,7 +105,7 @@ void AgentHalf::start_watches(const NodeFile& file) {
     });
   };
   disk_watch_ = std::make_unique<DiskWatch>(parts_.settings.data_root, on_trouble,
-                                            [this](bool is_low) { system_->show_problems(own_problems(is_low)); });
+                                            [this](const ProblemList& all) { system_->show_problems(all); });
   restore_watch_ = std::make_unique<RestoreWatch>(file, *identity_, enroll_, role_);
   look_at_host_later();
 }
@@ -138,7 +121,7 @@ void AgentHalf::stop_watches() {
   restore_watch_.reset();
   removal_watch_.close();
   describer_.close();
-  rules_writer_.close();
+  image_expiry_.close();
 }
 
 // The renewal may wait for the actors.

@@ -18,6 +18,7 @@
 #include "runtime/swarm/certificate_source.h"
 #include "runtime/swarm/disk_watch.h"
 #include "runtime/swarm/image_exchange.h"
+#include "runtime/swarm/image_expiry.h"
 #include "runtime/swarm/removal_watch.h"
 #include "runtime/swarm/restore_watch.h"
 #include "runtime/swarm/shared_images.h"
@@ -84,7 +85,7 @@ class AgentHalf {
   std::string disk_trouble_;  // used by jobs of describer_ only
   // Not the effects' thread, which hangs if the disk does. One job at a time, so the newest description is shown last.
   WorkPool describer_{1};
-  WorkPool rules_writer_{1};  // stores what prune is to keep, in the order of the news
+  ImageExpiry image_expiry_{parts_, [this](const ImageReferences& asked) { return image_exchange_.unneeded(asked); }};
   std::unique_ptr<DiskWatch> disk_watch_;
   std::unique_ptr<RestoreWatch> restore_watch_;
 };

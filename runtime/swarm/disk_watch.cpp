@@ -13,6 +13,7 @@
 
 #include "events/base/files.h"
 #include "events/base/unique_fd.h"
+#include "events/domain/problems.h"
 
 namespace skein {
 namespace {
@@ -28,6 +29,13 @@ constexpr std::uint64_t kLowDiskBytes = std::uint64_t{5} << 30;
 
 constexpr const char* kDiskIsFull = "no space left on the disk of the data root";
 constexpr const char* kDiskHangs = "the disk of the data root does not respond";
+
+// Coarse, because each change of the words is sent to the leader.
+std::string time_left_words(std::chrono::seconds left) {
+  if (left <= std::chrono::hours{1}) return "within an hour";
+  if (left <= std::chrono::days{1}) return "within a day";
+  return "within " + std::to_string(std::chrono::ceil<std::chrono::days>(left).count()) + " days";
+}
 
 // Returns what is wrong; empty: nothing.
 std::string probe_disk(const std::string& root, bool flush, bool was_full) {
@@ -58,8 +66,8 @@ bool is_disk_low(const struct statvfs& disk, bool was_low) {
   return disk.f_bavail * disk.f_frsize < bytes_min / 5 * fifths || disk.f_favail < disk.f_files / 100 * fifths;
 }
 
-DiskWatch::DiskWatch(std::string data_root, Changed changed, LowChanged low_changed)
-    : root_{std::move(data_root)}, changed_{std::move(changed)}, low_changed_{std::move(low_changed)} {
+DiskWatch::DiskWatch(std::string data_root, Changed changed, ProblemsChanged problems_changed)
+    : root_{std::move(data_root)}, changed_{std::move(changed)}, problems_changed_{std::move(problems_changed)} {
   loop_->post([this] {
     probe();
     count_period();
@@ -81,12 +89,11 @@ void DiskWatch::probe() {
   const bool flush = probes_ == 0 || !trouble_.empty(), was_full = found_ == kDiskIsFull;
   const auto ended = std::make_shared<std::promise<void>>();
   probing_ = ended->get_future();
-  prober_->post([this, loop = loop_, root = root_, flush, was_full, was_low = is_low_.value_or(false), ended] {
+  prober_->post([this, loop = loop_, root = root_, flush, was_full, ended] {
     struct statvfs disk = {};
-    const bool is_low = ::statvfs(root.c_str(), &disk) == 0 && is_disk_low(disk, was_low);
-    loop->post([this, is_low, found = probe_disk(root, flush, was_full)] {
-      if (std::exchange(is_low_, is_low) != is_low && low_changed_)
-        reports_.post([this, is_low] { low_changed_(is_low); });
+    const bool is_known = ::statvfs(root.c_str(), &disk) == 0;
+    loop->post([this, disk, is_known, found = probe_disk(root, flush, was_full)] {
+      if (is_known) judge_space(disk);
       found_ = found;
       periods_ = 0;
       report();
@@ -94,6 +101,28 @@ void DiskWatch::probe() {
     });
     ended->set_value();
   });
+}
+
+void DiskWatch::judge_space(const struct statvfs& disk) {
+  const auto now = std::chrono::floor<std::chrono::seconds>(std::chrono::steady_clock::now().time_since_epoch());
+  bytes_.add(now, disk.f_bavail * disk.f_frsize);
+  inodes_.add(now, disk.f_favail);
+  is_low_ = is_disk_low(disk, is_low_);
+  ProblemList all;
+  const auto add = [&all](std::string_view code, std::string why) {
+    Problem& problem = *all.add_problems();
+    problem.set_code(std::string{code});
+    problem.set_why(std::move(why));
+  };
+  if (is_low_)
+    add(problems::kDiskLow, "the disk of the data root has less than 10 % of its space or 5 % of its inodes left");
+  else if (const auto left = bytes_.time_left())
+    add(problems::kDiskFilling, "at this rate, the disk of the data root is full " + time_left_words(*left));
+  else if (const auto until = inodes_.time_left())
+    add(problems::kDiskFilling,
+        "at this rate, the disk of the data root has no inodes left " + time_left_words(*until));
+  if (std::exchange(problems_, all.SerializeAsString()) != all.SerializeAsString() && problems_changed_)
+    reports_.post([this, all] { problems_changed_(all); });
 }
 
 void DiskWatch::count_period() {

@@ -1,4 +1,5 @@
 // DiskWatch: reports when the disk of the data root is full or does not respond. The node then gets no new tasks.
+// Before that, it reports problems: the disk is nearly full, or will be within weeks.
 //
 // Threads: a job of one pool writes to the disk every second, and may block there for ever. The event loop measures how
 // long that takes, and a job of another pool calls back. The destructor waits for a write for one second at most.
@@ -11,6 +12,8 @@
 #include <optional>
 #include <string>
 
+#include "events/proto/problems.pb.h"
+#include "runtime/swarm/disk_trend.h"
 #include "runtime/system/watcher.h"
 #include "runtime/system/work_pool.h"
 
@@ -24,9 +27,9 @@ bool is_disk_low(const struct statvfs& disk, bool was_low);
 class DiskWatch {
  public:
   using Changed = std::function<void(const std::string& trouble)>;  // empty: the disk is usable again
-  using LowChanged = std::function<void(bool is_low)>;              // after the first probe, and with each change
+  using ProblemsChanged = std::function<void(const ProblemList&)>;  // after the first probe, and with each change
   // Neither is called after the destructor has returned.
-  DiskWatch(std::string data_root, Changed changed, LowChanged low_changed = {});
+  DiskWatch(std::string data_root, Changed changed, ProblemsChanged problems_changed = {});
   ~DiskWatch();
   DiskWatch(const DiskWatch&) = delete;
   DiskWatch& operator=(const DiskWatch&) = delete;
@@ -34,12 +37,13 @@ class DiskWatch {
  private:
   // These run on the event loop, which owns the fields from probes_ on.
   void probe();
+  void judge_space(const struct statvfs& disk);
   void count_period();
   void report();
 
   const std::string root_;
   const Changed changed_;
-  const LowChanged low_changed_;
+  const ProblemsChanged problems_changed_;
   const std::shared_ptr<Watcher> loop_ = std::make_shared<Watcher>();
   std::unique_ptr<WorkPool> prober_ = std::make_unique<WorkPool>(1);
   WorkPool reports_{1};
@@ -47,8 +51,10 @@ class DiskWatch {
   int periods_ = 0;    // since the last probe ended; counted, so that a stopped process does not blame the disk
   std::string found_;  // by the last probe
   std::string trouble_;
-  std::optional<bool> is_low_;
-  std::future<void> probing_;  // ready when the last probe has ended
+  bool is_low_ = false;
+  DiskTrend bytes_, inodes_;
+  std::optional<std::string> problems_;  // as last reported, serialised
+  std::future<void> probing_;            // ready when the last probe has ended
 };
 
 }  // namespace skein

@@ -96,6 +96,15 @@ void ImageExchange::report_failure(Adviser& manager, const std::string& referenc
   (void)ask(manager, report);
 }
 
+Result<std::vector<std::string>> ImageExchange::unneeded(const std::vector<std::string>& references) {
+  wire::ImageQuestion question = image_question(wire::ImageQuestion::UNNEEDED, {});
+  question.mutable_references()->Assign(references.begin(), references.end());
+  Adviser manager;
+  const Result<wire::ImageAdvice> advice = ask(manager, question);
+  if (!advice) return advice.refusal();
+  return std::vector<std::string>{advice->unneeded().begin(), advice->unneeded().end()};
+}
+
 ImageExchange::Adviser ImageExchange::adviser_at(const wire::ManagerAddress& manager) {
   const std::shared_ptr<const Credentials> mine = parts_.credentials();
   if (manager.node_id() != mine->self.node_id) return {manager.node_id(), client_.locator(manager.addr(), *mine)};

@@ -38,6 +38,7 @@ class ImageExchange final : private ImageProvider {
 
   // Refused only with the refusal of `pull`, unless `stop` has ended a transfer. `pull` must observe `stop` itself.
   Result<void> get(const std::string& reference, const Pull& pull, const std::stop_token& stop);
+  Result<std::vector<std::string>> unneeded(const std::vector<std::string>& references);  // see image_expiry.h
   // For the server of a manager, which sends images as well. The port stays free as long as the result exists.
   std::shared_ptr<const void> yield_port();
   void stop();

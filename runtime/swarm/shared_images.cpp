@@ -10,6 +10,7 @@
 
 #include "events/domain/image_pins.h"
 #include "events/domain/node.h"
+#include "runtime/swarm/image_expiry.h"
 #include "runtime/system/host_address.h"
 
 namespace skein {
@@ -32,7 +33,15 @@ Result<void> retry_while_busy(const std::function<Result<void>()>& ask, const Ga
 SpecPtr spec_with_image(const View& view, const std::string& node_id, const std::string& image) {
   for (const TaskPtr& task : view.tasks_on_node(node_id)) {
     SpecPtr service = view.spec_of(*task);
-    if (service && image == image_pins::pin_or_name(service->spec().task())) return service;
+    if (!service) continue;
+    const TaskSpec& spec = service->spec().task();
+    if (image == image_pins::pin_or_name(spec)) return service;
+    const ServiceImages* ran = image_pins::pinned(spec) == nullptr ? view.images_of(task->service_id()) : nullptr;
+    const auto is_adopted = [&](const ImageRun& run) {
+      return run.reference() == spec.container().image() &&
+             image == image_pins::exact_name(image_pins::adopt(spec, run.image()));
+    };
+    if (ran != nullptr && std::ranges::any_of(ran->runs(), is_adopted)) return service;
   }
   return nullptr;
 }
@@ -65,6 +74,14 @@ bool is_unreachable(Gateway& gateway, const std::string& node_id) {
   return !node || node::is_down_or_disconnected(*node);
 }
 
+Result<wire::ImageAdvice> advise_on_expiry(Gateway& gateway, const wire::ImageQuestion& question) {
+  const auto unneeded = unneeded_images(gateway, {question.references().begin(), question.references().end()});
+  if (!unneeded) return unneeded.refusal();
+  wire::ImageAdvice advice;
+  advice.mutable_unneeded()->Assign(unneeded->begin(), unneeded->end());
+  return advice;
+}
+
 std::string address_with_port(const Node& node, std::uint32_t port) {
   constexpr std::uint32_t kPortMax = 65535;
   if (port == 0 || port > kPortMax || node.status().addr().empty()) return {};
@@ -95,6 +112,7 @@ Result<wire::ImageAdvice> SharedImages::locate(const std::string& node_id, const
   const std::shared_ptr<Gateway> gateway = gateway_();
   const Gate::Pass pass = gate_.enter();
   if (!gateway || !pass) return Refusal{Errc::unavailable, "this node is not a manager"};
+  if (question.kind() == wire::ImageQuestion::UNNEEDED) return advise_on_expiry(*gateway, question);
   const bool is_about_other = question.kind() == wire::ImageQuestion::MAY_SEND;
   const Result<ImageNeed> need = need_of(*gateway, is_about_other ? question.node_id() : node_id, question.reference());
   if (!need) return need.refusal();

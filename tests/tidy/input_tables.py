@@ -44,6 +44,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "runtime/proof/log_heads.cpp": {"run": "it calls itself only from a later job"},
     "runtime/node/figures/usage_sampler.cpp": {"sample_later take_sample": "each round is a new job of the pool"},
     "runtime/swarm/agent_half.cpp": {"look_at_host_later": "it calls itself only from a later job"},
+    "runtime/swarm/image_expiry.cpp": {"sweep_later": "it calls itself only from a later job"},
     "runtime/swarm/api_orders.cpp": {"copy": "it calls itself only from a later callback"},
     "runtime/swarm/restore_watch.cpp": {"ask_former_managers ask_original": "it calls itself only from a later job"},
     "runtime/system/watcher.cpp": {"watch_process watch_child": "it calls itself only from a later callback"},

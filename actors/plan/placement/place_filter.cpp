@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "events/domain/image_pins.h"
+
 namespace skein::plan {
 namespace {
 
@@ -33,6 +35,12 @@ bool covers(const Platform& wanted, const Platform& actual) {
   const auto arch = normal_arch(wanted.architecture());
   return (arch.empty() || arch == normal_arch(actual.architecture())) &&
          (wanted.os().empty() || wanted.os() == actual.os());
+}
+
+// Nodes of other architectures may have images of their own under the name of an adopted one.
+std::string architecture_of(const TaskSpec& task) {
+  const ExactImage* image = image_pins::pinned(task);
+  return image == nullptr || task.container().pin().adopted() ? std::string{} : image->architecture();
 }
 
 Plugin plugin(const char* type, const std::string& name) {
@@ -85,6 +93,7 @@ Filters::Filters(const SpecVersion& spec)
       log_driver_{spec.spec().task().log_driver().name() == "none" ? "" : spec.spec().task().log_driver().name()},
       constraints_{spec.spec().task().placement()},
       platforms_{spec.spec().task().placement().platforms().begin(), spec.spec().task().placement().platforms().end()},
+      architecture_{architecture_of(spec.spec().task())},
       max_replicas_{spec.spec().task().placement().max_replicas()} {}
 
 bool Filters::has_plugins(const Node& node) const {
@@ -93,6 +102,10 @@ bool Filters::has_plugins(const Node& node) const {
 }
 
 bool Filters::is_platform(const Node& node) const {
+  if (!architecture_.empty())
+    if (const auto own = normal_arch(node.description().platform().architecture());
+        !own.empty() && own != architecture_)
+      return false;
   return platforms_.empty() || std::any_of(platforms_.begin(), platforms_.end(),
                                            [&](const Platform& p) { return covers(p, node.description().platform()); });
 }

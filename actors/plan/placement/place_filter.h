@@ -60,6 +60,7 @@ class Filters {
   std::string log_driver_;
   Constraints constraints_;
   std::vector<Platform> platforms_;
+  std::string architecture_;  // of the pinned image; empty: any
   std::uint64_t max_replicas_ = 0;
 };
 

@@ -119,8 +119,10 @@ void RevertPlanner::choose_image(ServiceSpec& wanted, const ServiceSpec* present
   const bool same_tasks = present != nullptr && !task_specs_differ(without_pin_and_placement(wanted.task()),
                                                                    without_pin_and_placement(present->task()));
   if (same_tasks && (options_.current_images || !then.image)) return copy_pin(*present, wanted);
-  if (same_tasks && then.image_ids == object_named(now_.runs, wanted.name()).image_ids &&
-      (image_pins::pinned(present->task()) != nullptr || !may_start_other_image(*present, wanted, *then.image)))
+  const ExactImage* pinned = same_tasks ? image_pins::pinned(present->task()) : nullptr;
+  if (pinned != nullptr ? image_pins::is_same_image(*pinned, *then.image)
+                        : same_tasks && then.image_ids == object_named(now_.runs, wanted.name()).image_ids &&
+                              !may_start_other_image(*present, wanted, *then.image))
     return copy_pin(*present, wanted);
   if (options_.current_images) return wanted.mutable_task()->mutable_container()->clear_pin();
   if (then.image) image_pins::pin(wanted, *then.image);
@@ -154,7 +156,7 @@ void RevertPlanner::add_service_notes(RevertItem& item, const ServiceTarget& tar
   if (!target.updated) {
     const ExactImage* image = image_pins::pinned(spec.task());
     item.add_notes("image " + spec.task().container().image() +
-                   (image != nullptr ? " (" + image_pins::short_image_id(image->id()) + ")" : ""));
+                   (image != nullptr ? " (" + image_pins::short_image_id(*image) + ")" : ""));
   }
   if (target.past->canary().active())
     item.add_notes(target.is_canary ? "this spec was a canary at that moment, and is one after the revert"
@@ -167,7 +169,7 @@ void RevertPlanner::add_service_notes(RevertItem& item, const ServiceTarget& tar
   else if (!was_up)
     item.add_notes("not all of its tasks were running at that moment");
   if (!service::auth_of(target.past->spec()).empty() &&
-      (!target.updated || service::auth_of(target.updated->spec()).empty()))
+      (!target.updated || service::auth_for(target.updated->spec(), spec.task().container().image()).empty()))
     item.add_notes("its registry login is not restored; \"docker service update --with-registry-auth\" gives it one");
 }
 
@@ -181,9 +183,9 @@ void RevertPlanner::add_needed_image(const ServiceTarget& target) {
           "the log does not say which image it ran; it gets the one that its name means at present");
     return;
   }
-  draft_.images.push_back({target.spec.name(), name, image != nullptr ? image->id() : name,
+  draft_.images.push_back({target.spec.name(), name, image_pins::pin_or_name(task),
                            image != nullptr ? image->digest() : name,
-                           target.updated ? service::auth_of(target.updated->spec()) : std::string{}});
+                           target.updated ? service::auth_for(target.updated->spec(), name) : std::string{}});
 }
 
 void RevertPlanner::plan_service(const std::string& name) {

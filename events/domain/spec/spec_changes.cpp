@@ -120,6 +120,12 @@ void fill_cluster(ClusterSpec& spec) {
   }
 }
 
+// A pin that follows from a new name, or notes what the tasks have run, is not a change of its own.
+bool is_pin_news(const ContainerSpec& before, const ContainerSpec& after) {
+  if (before.image() != after.image()) return false;
+  return before.has_pin() == after.has_pin() || !(before.pin().adopted() || after.pin().adopted());
+}
+
 SpecCopy copy_of(const google::protobuf::Message& spec) {
   SpecCopy copy{spec.New()};
   copy->CopyFrom(spec);
@@ -313,7 +319,12 @@ FieldChanges compare_specs(const google::protobuf::Message& before, const google
   if (before.SerializeAsString() == after.SerializeAsString()) return {};
   const bool erased = spec_fields::lacks_values(before) || spec_fields::lacks_values(after);
   const spec_fields::SpecForms a{before, options, erased}, b{after, options, erased};
-  if (before.GetDescriptor() == ServiceSpec::descriptor()) return spec_fields::compare_services(a, b);
+  if (const auto* was = dynamic_cast<const ServiceSpec*>(&before)) {
+    FieldChanges changes = spec_fields::compare_services(a, b);
+    if (!spec_fields::is_pin_news(was->task().container(), dynamic_cast<const ServiceSpec&>(after).task().container()))
+      std::erase_if(changes, [](const FieldChange& change) { return change.field() == "pinned_image"; });
+    return changes;
+  }
   spec_fields::FieldWalk walk;
   walk.messages("", a.part(), b.part());
   return walk.take();

@@ -159,7 +159,7 @@ Value single_value(const Part& part, const Field& field) {
   if (real.empty()) return {};
   if (field.message_type() != ImagePin::descriptor()) return {{std::move(real)}, scalar_text(*part.shown, field)};
   const auto& pin = dynamic_cast<const ImagePin&>(*part_of(part, field).real);
-  return {{std::move(real)}, image_pins::short_image_id(pin.image().id())};
+  return {{std::string{image_pins::identity_of(pin.image())}}, image_pins::short_image_id(pin.image())};
 }
 
 // A mistyped one, such as "PASSWORD: secret", is a value as a whole, as in events/store/hidden_values.h.

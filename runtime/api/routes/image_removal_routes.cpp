@@ -11,36 +11,14 @@
 #include "runtime/api/routes/image_filter_values.h"
 #include "runtime/api/routes/prune_failure.h"
 #include "runtime/api/routes/routes.h"
+#include "runtime/containers/image_removal_locks.h"
 #include "runtime/query/recent_images.h"
 
 namespace skein {
 namespace {
 
-// Each image that the store asks about is locked until this ends, unless a container or a build uses it.
-class RemovalLocks {
- public:
-  explicit RemovalLocks(const ApiContext& context)
-      : context_{context}, removing_{context.claims.lock({NodeResource::Kind::image, "removals"})} {
-    for (const ContainerRecord& each : context.containers.list()) containers_.try_emplace(each.image_id, each.id);
-  }
-
-  // Returns a user of the image. Empty: it has none, and this object holds its lock.
-  std::string lock_unused(const std::string& id) {
-    if (const auto container = containers_.find(id); container != containers_.end()) return container->second;
-    if (!locks_.contains(id)) locks_[id] = context_.claims.lock_unused({NodeResource::Kind::image, id});
-    return locks_[id].held ? std::string{} : locks_[id].users.front();
-  }
-
- private:
-  const ApiContext& context_;
-  // One removal at a time: two would each wait for a lock of the other, the store's and an image's.
-  const ResourceLock removing_;
-  std::map<std::string, ResourceLock> locks_;
-  std::map<std::string, std::string> containers_;  // one for each image; later ones have claims
-};
-
 Result<RemovedImage> remove_unused(const ApiContext& context, const std::string& reference, bool force) {
-  RemovalLocks locks{context};
+  ImageRemovalLocks locks{context.claims, context.containers};
   return context.images.remove(reference, force, [&](const std::string& id) { return locks.lock_unused(id); });
 }
 
@@ -143,7 +121,7 @@ std::vector<Image> children_first(std::vector<Image> images) {
 
 std::vector<Result<RemovedImage>> remove_batch(const ApiContext& context, std::span<const Image> images,
                                                const KeptReasons& needed) {
-  RemovalLocks locks{context};
+  ImageRemovalLocks locks{context.claims, context.containers};
   return context.images.remove_listed(images, [&](const std::string& id) {  // also those that they were built on
     return needed.contains(image_pins::short_image_id(id)) ? id : locks.lock_unused(id);
   });

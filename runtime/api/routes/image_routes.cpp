@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "events/base/clock.h"
+#include "events/domain/image_pins.h"
+#include "runtime/api/image_resolution.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/routes/image_filter_values.h"
 #include "runtime/api/routes/layer_shares.h"
@@ -112,10 +114,16 @@ Result<Response> tag(const ApiContext& context, const Request& request) {
   return plain_response(201);
 }
 
+// Clients put the answer into the spec of a service, where it would replace the user's own image by the registry's.
 Result<Response> distribution(const ApiContext& context, const Request& request) {
+  const std::string name = request.capture("name");
+  const std::shared_ptr<Gateway> gateway = context.gateway();
+  if (gateway && image_pins::is_movable(name) && find_own_image(name, context.images, *gateway))
+    return Refusal{Errc::not_found,
+                   name + " was built, loaded or tagged in this swarm, so no registry is asked for it"};
   auto credentials = parse_registry_auth(request.header("X-Registry-Auth"));
   if (!credentials) return credentials.refusal();
-  auto found = context.images.distribution({request.capture("name"), "", std::move(*credentials)});
+  auto found = context.images.distribution({name, "", std::move(*credentials)});
   if (!found) return found.refusal();
   Json platforms = Json::array();
   for (const auto& [architecture, os] : found->platforms)

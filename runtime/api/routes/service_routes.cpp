@@ -1,4 +1,4 @@
-#include "events/domain/image_pins.h"
+#include "events/domain/image_choice.h"
 #include "events/domain/service.h"
 #include "runtime/api/api_version.h"
 #include "runtime/api/json/container_spec_json.h"
@@ -128,10 +128,12 @@ Result<Response> update_service(const ApiContext& context, const Request& reques
   wish.set_expected_revision(*revision);
   wish.set_registry_auth(*auth);
   std::vector<std::string> warnings = unheeded(spec->task().container());
-  if (std::string kept = image_pins::inherit(*spec, (*service)->spec()); !kept.empty() && !wish.rollback())
-    warnings.push_back(std::move(kept));
   *wish.mutable_spec() = std::move(*spec);
   if (wish.spec().name().empty()) wish.mutable_spec()->set_name((*service)->spec().name());
+  // `docker service update` says which login applies, and `docker service scale` does not.
+  const bool is_scaling =
+      request.target.query.get("registryAuthFrom").empty() && request.header("X-Registry-Auth").empty();
+  image_choice::inherit(wish, (*service)->spec(), is_scaling);
   auto outcome = submit(context, **gateway, std::move(command), request);
   if (!outcome) return outcome.refusal();
   return json_response(Json{{"Warnings", warnings_json(*outcome, std::move(warnings))}});

@@ -56,6 +56,16 @@ class OrderMessages final : public LogTaker {
     if (bytes_ >= kLogMessageBytes) flush();
     return true;
   }
+  void add_image(int asked_at, const Image& image) {  // see LogOrder.images_asked
+    wire::TaskLogLine& added = *gathered_.add_lines();
+    added.set_task_id(image.id);
+    added.set_at_ns(asked_at);
+    if (!image.digests.empty()) added.set_text(image.digests.front());
+    added.set_own_since_ns(image.own_since.ns);
+    added.set_architecture(image.architecture);
+    bytes_ += added.ByteSizeLong();
+    if (bytes_ >= kLogMessageBytes) flush();
+  }
   void trouble(const std::string& why) override {
     if (!gathered_.error().empty()) gathered_.mutable_error()->append(", ");
     gathered_.mutable_error()->append(why);
@@ -150,8 +160,7 @@ class NodeLogOrders::ImageOrder {
  private:
   Result<void> list_images(const ImageStore& images) {
     for (int at = 0; at < order_.images_asked_size(); ++at)
-      if (const Result<Image> image = images.find(order_.images_asked(at)))
-        messages_.take(image->id, {false, WallTime{at}, image->digests.empty() ? "" : image->digests.front()});
+      if (const Result<Image> image = images.find(order_.images_asked(at))) messages_.add_image(at, *image);
     return {};
   }
   Result<void> send_archive(ImageStore& images) {

@@ -16,6 +16,7 @@
 #include "runtime/containers/oci/image_health.h"
 #include "runtime/containers/oci/oci_spec.h"
 #include "runtime/containers/oci/run_options.h"
+#include "runtime/containers/task_images.h"
 
 namespace skein {
 namespace {
@@ -177,7 +178,7 @@ void BundleBuilder::fill_record(const PrepareRequest& request, const Image& imag
   record.task_id = request.task->id();
   record.task = request.standalone ? request.task : without_secrets(*request.task);
   record.standalone = request.standalone;
-  record.image = spec.image();
+  record.image = name_of_image(spec);
   record.image_id = image.id;
   record.image_config = std::make_shared<const ImageConfig>(image.config);
   record.argv = process.argv;

@@ -181,6 +181,12 @@ Result<void> ImagePush::push_manifest(const std::string& tag, const ImageDocumen
     if (auto r = content_.blobs().put(text); !r) return r.refusal();
     if (auto r = content_.add({config, digest, {}, {access_.reference.name() + "@" + digest}, ""}); !r)
       return r.refusal();
+    const auto follow_registry = [&, name = access_.reference.name() + ":" + tag](References& references) {
+      const auto named = references.names.find(name);
+      if (named != references.names.end() && named->second == image.image.id) references.own[name] = false;
+      return Result<void>{};
+    };
+    if (auto r = content_.change(follow_registry); !r) return r;
   }
   tell_status(progress_, tag + ": digest: " + digest + " size: " + std::to_string(text.size()));
   progress_({{"progressDetail", json::object()}, {"aux", {{"Tag", tag}, {"Digest", digest}, {"Size", text.size()}}}});

@@ -82,7 +82,8 @@ Result<RegistryCredentials> parse_registry_auth(const std::string& header) {
   if (from.is_null()) return RegistryCredentials{};
   if (!from.is_object()) return invalid;
   RegistryCredentials credentials{images::text_at(from, "username"), images::text_at(from, "password"),
-                                  images::text_at(from, "identitytoken"), images::text_at(from, "registrytoken")};
+                                  images::text_at(from, "identitytoken"), images::text_at(from, "registrytoken"),
+                                  images::text_at(from, "serveraddress")};
   const auto pair = from_base64url(images::text_at(from, "auth"));  // "user:password", of old clients
   const std::size_t colon = pair ? pair->find(':') : std::string::npos;
   if (credentials.username.empty() && colon != std::string::npos) {

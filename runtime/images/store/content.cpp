@@ -119,6 +119,7 @@ Result<std::string> Content::add(const NewImage& image) {
     if (!image.manifest.empty()) manifest = image.manifest;
     for (const auto& name : image.names) {
       const bool is_new = std::exchange(references.names[name], *id) != *id;
+      references.own[name] = !image.is_copy && image.digests.empty();
       if (image.is_copy)
         references.named.erase(name);
       else if (is_new || image.digests.empty())  // a pull that finds nothing new writes nothing
@@ -140,8 +141,9 @@ Result<void> Content::change(const std::function<Result<void>(References&)>& edi
   auto after = std::make_shared<ImageIndex>();
   after->references = before->references;
   if (auto r = edit(after->references); !r) return r;
-  std::erase_if(after->references.named,
-                [&](const auto& each) { return !after->references.names.contains(each.first); });
+  const auto is_gone = [&after](const auto& each) { return !after->references.names.contains(each.first); };
+  std::erase_if(after->references.named, is_gone);
+  std::erase_if(after->references.own, is_gone);
   if (after->references == before->references) return {};
   for (const auto& [id, manifest] : after->references.images) {
     auto read = document(*before, id);

@@ -56,7 +56,22 @@ void KeptImages::note_use(const std::string& id, const std::string& service, Wal
 
 void KeptImages::forget(const std::string& id) const {
   if (is_sha256(id)) ::unlink((folder_ + "/" + hex_of(id)).c_str());
+  forget_idle(id);
 }
+
+WallTime KeptImages::idle_since(const std::string& id, WallTime now) const {
+  const std::string name = hex_of(id) + ".idle";
+  std::istringstream noted{read_text(folder_ + "/" + name)};
+  if (WallTime since; noted >> since.ns && since.ns <= now.ns) return since;
+  warn_unless_noted(overwrite_first_line(folder_, name, std::to_string(now.ns)));
+  return now;
+}
+
+void KeptImages::forget_idle(const std::string& id) const {
+  if (is_sha256(id)) ::unlink((folder_ + "/" + hex_of(id) + ".idle").c_str());
+}
+
+std::int64_t KeptImages::keep_ns() const { return prune_rules_from(read_text(folder_ + "/retention")).keep_ns; }
 
 void KeptImages::set_retention(const PruneRules& retention) const {
   std::string text = std::to_string(retention.keep_ns) + "\n";

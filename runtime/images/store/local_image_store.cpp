@@ -153,8 +153,9 @@ Result<Image> LocalImageStore::find(const std::string& reference) const {
   std::erase_if(sizes, [](const auto& layer) { return layer.second == 0; });  // its file may have been unreadable
   if (!is_same) last_found_.set({index, *id, std::move(sizes)});
   const Result<Reference> name = parse_tagged_reference(reference);
-  if (const auto named = name ? all.named.find(name->text()) : all.named.end(); named != all.named.end())
-    if (const auto at = parse_rfc3339(named->second)) image.named_at = *at;
+  const std::string text = name ? name->text() : std::string{};
+  image.named_at = all.named_at(text);
+  if (all.is_own(text)) image.own_since = std::max(image.named_at, WallTime{1});
   return image;
 }
 
@@ -211,6 +212,9 @@ Result<void> LocalImageStore::tag(const std::string& reference, const std::strin
     if (!id) return id.refusal();
     (by_digest ? references.digests : references.names)[*name] = *id;
     if (!by_digest) references.named[*name] = references.tagged[*id] = now_rfc3339();
+    if (!by_digest) references.own[*name] = true;
+    for (const std::string& each : by_digest ? references.names_of(*id) : std::vector<std::string>{})
+      if (each.starts_with(name->substr(0, name->find('@')) + ":")) references.own[each] = false;
     return {};
   });
 }
@@ -441,7 +445,13 @@ Result<std::string> LocalImageStore::derive(const DerivedImage& wanted) {
 Result<Distribution> LocalImageStore::distribution(const PullRequest& request) {
   auto to = access(request);
   if (!to) return to.refusal();
-  return ask_sources<Distribution>(*to, [](const RegistryAccess& source) -> Result<Distribution> {
+  const auto failed = last_failure_.get();
+  if (!request.retries && failed->reference == request.reference && std::chrono::steady_clock::now() < failed->until)
+    return Refusal{Errc::unavailable, "the last request for " + request.reference + " has just failed"};
+  const EitherStop unwanted{request.stop, ending_.get_token()};
+  to->stop = unwanted.token();
+  if (!request.retries) to->attempts = 1;
+  auto said = ask_sources<Distribution>(*to, [](const RegistryAccess& source) -> Result<Distribution> {
     RegistryClient registry{source};
     if (auto connected = registry.connect(); !connected) return connected.refusal();
     const Reference& wanted = source.reference;
@@ -449,6 +459,8 @@ Result<Distribution> LocalImageStore::distribution(const PullRequest& request) {
     if (!top) return top.refusal();
     return describe(registry, *top);
   });
+  if (!said) last_failure_.set({request.reference, std::chrono::steady_clock::now() + std::chrono::seconds{1}});
+  return said;
 }
 
 Result<std::vector<std::string>> LocalImageStore::layers(const std::string& image_id) const {

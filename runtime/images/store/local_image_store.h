@@ -1,5 +1,6 @@
 // LocalImageStore: the ImageStore on this machine's disk; joins the parts of this folder, holds no logic of its own.
 #pragma once
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
@@ -49,6 +50,8 @@ class LocalImageStore final : public ImageStore {
   void note_task_use(const std::string& id, const std::string& service, WallTime at) override;
   void set_retention(const PruneRules& retention) override;
   std::map<std::string, KeptImage> kept(WallTime now) const override;
+  std::vector<Image> expired(const std::set<std::string>& in_use, WallTime now) override;  // in expired_images.cpp
+  void note_use(const std::string& id) override;                                           // likewise
   void set_registries(RegistrySettings settings) override;
   void stop_transfers() override { ending_.request_stop(); }
   Result<Distribution> distribution(const PullRequest& request) override;
@@ -83,6 +86,12 @@ class LocalImageStore final : public ImageStore {
     LayerSizes sizes;
   };
   mutable Published<FoundSizes> last_found_{FoundSizes{}};
+  // Of distribution() without retries, so that many services of one unknown image do not each wait for the registry.
+  struct LastFailure {
+    std::string reference;
+    std::chrono::steady_clock::time_point until;
+  };
+  Published<LastFailure> last_failure_{LastFailure{}};
   std::unique_ptr<Content> content_;
   std::stop_source ending_;
   SharedPulls pulls_;

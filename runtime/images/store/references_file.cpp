@@ -41,6 +41,24 @@ bool read_names(const json& from, const Names& images, Names& into) {
 std::vector<std::string> References::names_of(const std::string& id) const { return keys_with(names, id); }
 std::vector<std::string> References::digests_of(const std::string& id) const { return keys_with(digests, id); }
 
+// Without an entry: unless the image has a digest in the name's repository.
+bool References::is_own(const std::string& name) const {
+  if (const auto noted = own.find(name); noted != own.end()) return noted->second;
+  const auto id = names.find(name);
+  if (id == names.end()) return false;
+  const std::string repository = name.substr(0, name.rfind(':')) + "@";
+  for (auto at = digests.lower_bound(repository); at != digests.end() && at->first.starts_with(repository); ++at)
+    if (at->second == id->second) return false;
+  return true;
+}
+
+WallTime References::named_at(const std::string& name) const {
+  const auto noted = named.find(name);
+  if (noted == named.end()) return {};
+  const auto at = parse_rfc3339(noted->second);
+  return at ? *at : WallTime{};
+}
+
 std::string References::parent_of(const std::string& id) const {
   const auto found = parents.find(id);
   return found == parents.end() ? std::string{} : found->second;
@@ -79,6 +97,8 @@ Result<References> load_references(const std::string& path) {
     if (references.images.contains(item.key())) references.tagged[item.key()] = text_of(item.value());
   for (const auto& item : member(from, "named").items())
     if (references.names.contains(item.key())) references.named[item.key()] = text_of(item.value());
+  for (const auto& item : member(from, "own").items())
+    if (references.names.contains(item.key())) references.own[item.key()] = item.value() == true;
   return references;
 }
 
@@ -87,7 +107,7 @@ std::string references_text(const References& references) {
   for (const auto& [id, manifest] : references.images) images[id] = {{"manifest", manifest}};
   const json file = {{"version", kVersion},           {"images", std::move(images)},   {"names", references.names},
                      {"digests", references.digests}, {"parents", references.parents}, {"tagged", references.tagged},
-                     {"named", references.named}};
+                     {"named", references.named},     {"own", references.own}};
   return file.dump(1);
 }
 

@@ -1,7 +1,6 @@
 // `stack deploy --build`: builds the images of the services that have the key "build".
 //
-// A node does not ask for a name again that it has. So each image also gets its short id as a tag, and the services get
-// that name: they are updated exactly if the image has changed.
+// Each image also gets its short id as a tag, and the services get that name, so that their specs say which build runs.
 #pragma once
 #include <set>
 #include <string>

@@ -217,6 +217,16 @@ Result<Claim> ControlClient::prove(const control::ProveRequest& request) {
   return claim;
 }
 
+Result<PinnedImage> ControlClient::pin_image(const Command& command) {
+  grpc::ClientContext context;
+  control::SubmitRequest request;
+  *request.mutable_command() = command;
+  PinnedImage pinned;
+  const grpc::Status status = state_->stub->PinImage(&context, request, &pinned);
+  if (!status.ok()) return state_->refusal(status);
+  return pinned;
+}
+
 Result<WhyReport> ControlClient::why(const control::WhyRequest& request) {
   grpc::ClientContext context;
   WhyReport report;

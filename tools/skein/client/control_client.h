@@ -50,6 +50,7 @@ class ControlClient {
   // Errc::unimplemented: the daemon is of a release without these calls.
   Result<ChangeReport> diff(const control::DiffRequest& request);
   Result<ChangeReport> service_history(const control::ServiceHistoryRequest& request);
+  Result<PinnedImage> pin_image(const Command& command);
   Result<ChangeReport> changed_fields(const control::ChangedFieldsRequest& request);
   Result<void> revert(const RevertRequest& request, const std::function<bool(const RevertReply&)>& take);
   Result<std::string> swarm_init(const control::SwarmInitRequest& request);

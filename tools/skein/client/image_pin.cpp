@@ -18,23 +18,17 @@ void put_platforms(const Json& platforms, Placement& placement) {
 
 }  // namespace
 
-Printable pin_image(Session& session, ServiceSpec& spec) {
+void pin_image(Session& session, ServiceSpec& spec) {
   std::string& image = *spec.mutable_task()->mutable_container()->mutable_image();
   const auto found = session.engine().ask(
       {.path = "/distribution/" + image + "/json", .registry_auth = registry_auth_for(session.console, image)});
-  if (!found)
-    return printable(
-        "image {0} could not be accessed on a registry to record\nits digest. Each node will access {0} "
-        "independently,\n"
-        "possibly leading to different nodes running different\nversions of the image.\n\n",
-        image);
+  if (!found) return;
   if (const Json platforms = found->value("Platforms", Json::array()); !platforms.empty())
     put_platforms(platforms, *spec.mutable_task()->mutable_placement());
-  if (image.find('@') != std::string::npos) return "";
+  if (image.find('@') != std::string::npos) return;
   const std::string last = image.substr(image.rfind('/') + 1);
   if (last.find(':') == std::string::npos) image += ":latest";
   image += "@" + found->at("Descriptor").value("digest", std::string{});
-  return "";
 }
 
 }  // namespace skein::cli

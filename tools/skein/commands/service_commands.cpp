@@ -43,10 +43,6 @@ int wait(Session& session, const ChangeFlags& flags, const std::vector<AwaitedSe
   return flags.detach ? kDone : converge(session, services, flags.quiet);
 }
 
-Printable pin(Session& session, const ChangeFlags& flags, ServiceSpec& spec) {
-  return flags.as_written ? Printable{} : pin_image(session, spec);
-}
-
 void add_change_flags(CLI::App& command, ChangeFlags& flags) {
   command.add_flag("-d,--detach", flags.detach, "Exit immediately instead of waiting for the service to converge");
   command.add_flag("-q,--quiet", flags.quiet, "Suppress progress output");
@@ -67,7 +63,7 @@ int create(Session& session, const SpecFlags& spec_flags, const ChangeFlags& fla
   container.set_image(rest.front());
   for (std::size_t i = 1; i < rest.size(); ++i) container.add_args(rest[i]);
   if (auto resolved = resolve(session, spec); !resolved) return session.complain(resolved.refusal().text);
-  const Printable unpinned = pin(session, flags, spec);
+  if (!flags.as_written) pin_image(session, spec);
   Command command;
   if (flags.registry_auth)
     command.mutable_create_service()->set_registry_auth(registry_auth_for(session.console, container.image()));
@@ -75,7 +71,6 @@ int create(Session& session, const SpecFlags& spec_flags, const ChangeFlags& fla
   const auto outcome = session.client->submit(std::move(command));
   if (!outcome) return session.fail(outcome.refusal());
   warn(session, *outcome);
-  session.console.err << unpinned;
   session.console.out << outcome->object_id() << std::endl;
   return wait(session, flags, {{outcome->object_id(), outcome->object_id(), outcome->index()}});
 }
@@ -133,9 +128,10 @@ int update(Session& session, const SpecFlags& spec_flags, const ChangeFlags& fla
   if (auto resolved = resolve(session, spec); !resolved) return session.complain(resolved.refusal().text);
   if (!spec_flags.values_of("--network-add").empty()) drop_repeated_networks(spec);
   const std::string image = spec.task().container().image();
-  if (image != service->spec().task().container().image()) session.console.err << pin(session, flags, spec);
+  if (image != service->spec().task().container().image() && !flags.as_written) pin_image(session, spec);
   Command command = update_of(*service, std::move(spec));
   command.mutable_update_service()->set_rollback(flags.rollback);
+  command.mutable_update_service()->set_renews_image(!spec_flags.values_of("--image").empty());
   if (flags.registry_auth)
     command.mutable_update_service()->set_registry_auth(registry_auth_for(session.console, image));
   return submit_update(session, std::move(command), flags, flags.service);

@@ -61,7 +61,6 @@ Result<void> pin_images(Session& session, const DeployFlags& flags, StackParts& 
   if (!there) return there.refusal();
   std::map<std::string, const ServiceSpec*> before;
   for (const Service& service : there->services()) before[service.spec().name()] = &service.spec();
-  std::set<Printable> warnings;
   for (StackService& service : parts.services) {
     const std::string image = service.spec.task().container().image();
     const auto old = before.find(service.spec.name());
@@ -72,10 +71,9 @@ Result<void> pin_images(Session& session, const DeployFlags& flags, StackParts& 
       *service.spec.mutable_task()->mutable_placement()->mutable_platforms() =
           old->second->task().placement().platforms();
     } else if (flags.resolve_image != "never") {
-      warnings.insert(pin_image(session, service.spec));
+      pin_image(session, service.spec);
     }
   }
-  for (const Printable& warning : warnings) session.console.err << warning;
   return {};
 }
 

@@ -99,6 +99,21 @@ void print_plan_text(Terminal& console, const StackParts& parts, const ChangeRep
     console.out << printable("\nTo deploy this plan, replace --plan by --if-unchanged-since {}\n", report.from_index());
 }
 
+// The copy has no images, so the real manager says what their names mean. One of release 0.3 pins none.
+ClusterAccess with_real_images(Session& session, ClusterAccess copy) {
+  copy.submit = [&session, submit = copy.submit](Command command) -> Result<Outcome> {
+    if (!command.has_update_service()) return submit(std::move(command));
+    const Result<PinnedImage> pinned = session.client->pin_image(command);
+    if (!pinned && pinned.refusal().code != Errc::unimplemented) return pinned.refusal();
+    if (pinned && !pinned->warning().empty()) session.console.err << pinned->warning() << '\n';
+    if (pinned && pinned->has_pin())
+      *command.mutable_update_service()->mutable_spec()->mutable_task()->mutable_container()->mutable_pin() =
+          pinned->pin();
+    return submit(std::move(command));
+  };
+  return copy;
+}
+
 }  // namespace
 
 Result<bool> print_stack_plan(Session& session, const StackParts& parts, const StackObjects* checked,
@@ -111,7 +126,9 @@ Result<bool> print_stack_plan(Session& session, const StackParts& parts, const S
   const SpecState before = deployable_state(read);
   const StackDeployment::Tell tell{[](const std::string&) {},
                                    [&console](const std::string& text) { console.err << text << '\n'; }};
-  if (Result<void> done = StackDeployment{parts, (*copy)->access(), tell, checked}.run(); !done) return done.refusal();
+  if (Result<void> done = StackDeployment{parts, with_real_images(session, (*copy)->access()), tell, checked}.run();
+      !done)
+    return done.refusal();
   const RehearsalEffects effects = effects_between(at_first, picture_at_rest(console, read));
   ChangeReport report = planned_changes(before, deployable_state(read), output.show_values);
   report.set_from_index((*copy)->taken_at().index.value());

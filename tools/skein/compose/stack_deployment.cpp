@@ -347,6 +347,7 @@ Result<void> StackDeployment::put_service(const StackService& service, const std
     update.set_service_id(old.id());
     update.set_expected_revision(old.revision());
     update.set_auth_from(UpdateService::SPEC);
+    update.set_renews_image(true);
     update.set_registry_auth(service.registry_auth);
     *update.mutable_spec() = std::move(spec);
     told = "Updating service " + name + " (id: " + old.id() + ")";
