@@ -15,6 +15,7 @@ def use_repository(manager: Daemon, name: str, lines: str, password: str = PASSW
     with open(path, "w", encoding="utf-8-sig", newline="\r\n") as file:
         file.write("# backups\n%s\nexport RESTIC_PASSWORD='%s'\n" % (lines, password))
     manager.docker("secret", "create", name, path)
+    manager.skein("setting", "set", "backup.every", "off")
     manager.skein("setting", "set", "backup.secret", name)
     return path
 
@@ -25,7 +26,7 @@ def in_service(node: Daemon, script: str) -> str:
 
 
 def write_rows(manager: Daemon, owner: Daemon, constraint: str) -> None:
-    shell_image.load(owner)
+    shell_image.load(manager)
     manager.docker("service", "create", "--detach", "--no-resolve-image", "--name", "db", "--stop-grace-period", "0s",
                    "--constraint", constraint, "--mount",
                    "src=rows,dst=/rows,volume-driver=skein,volume-opt=copies=1,volume-opt=interval=1s",
@@ -35,7 +36,6 @@ def write_rows(manager: Daemon, owner: Daemon, constraint: str) -> None:
 
 def check_rebuild(test: unittest.TestCase, empty: Daemon, file: str) -> None:
     """`empty` is in no cluster, and the nodes of the backup are off."""
-    shell_image.load(empty)
     said = empty.skein("restore", "--repository", file, "--with-data", "--replace", "--advertise-addr", empty.address)
     test.assertIn("Volume rows is being restored", said)
     test.assertEqual(in_service(empty, "cat /rows/link"), ROWS)

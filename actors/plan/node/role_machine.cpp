@@ -168,8 +168,7 @@ void RoleMachine::advance() {
 void RoleMachine::begin_drill() {
   suspend([this](const Result<void>&) {
     perform_all({Kind::remove_tasks}, [this](const Result<void>&) {
-      write(member_.file, [this](const Result<void>& written) {
-        unsaved_ = !written;
+      write(member_.file, [this](const Result<void>&) {  // after a failure, the majority is found again
         restart(LogStart::resume, [this](const Result<void>& outcome) {
           if (!outcome)
             log(Level::error, fmt::format("swarm: cannot continue as a drill error={:?}", outcome.refusal().text));
@@ -180,7 +179,8 @@ void RoleMachine::begin_drill() {
 }
 
 bool RoleMachine::start_next() {
-  if (std::exchange(drill_due_, false) && running_ && !ending_) {
+  const bool is_drill = member_.file.restore && member_.file.restore->status.mode == RestoreMode::drill;
+  if (std::exchange(drill_due_, false) && is_drill && running_ && !ending_) {
     begin_drill();
     return true;
   }

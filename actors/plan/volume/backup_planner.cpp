@@ -62,6 +62,7 @@ class BackupPlanner::Pass {
       run_ = Run{};
       run_.index = index;
       run_.is_scheduled = is_scheduled;
+      run_.root = in_.cluster.root_ca_cert_pem();
     }
     open_repository();
     if (backup::is_running(in_.cluster)) {
@@ -181,12 +182,14 @@ class BackupPlanner::Pass {
     if (every == 0) return;
     auto begun = backup::begin(in_.cluster);
     if (!begun) return;
-    const std::int64_t due_ns = last.failure().empty()
+    const std::int64_t due_ns = last.failure().empty() || run_.has_only_omissions
                                     ? std::min(last.begun_at_ns(), run_.ended_at_ns) + every
                                     : std::min(last.ended_at_ns(), run_.ended_at_ns) + std::min(every, kRetryRunNs);
     // This run fails, and so reports the loss without waiting for the schedule.
     const bool has_lost_secret = last.failure().empty() && !in_.secret && in_.secret.refusal().code == Errc::not_found;
-    if (last.run() != 0 && !has_lost_secret && !has_come(due_ns)) return;
+    // No node trusts a manager that is restored with an earlier root.
+    const bool has_new_root = run_.root != in_.cluster.root_ca_cert_pem();
+    if (last.run() != 0 && !has_lost_secret && !has_new_root && !has_come(due_ns)) return;
     run_.next_is_due = true;
     out_.cluster_events = std::move(begun->events);
   }
@@ -215,6 +218,7 @@ class BackupPlanner::Pass {
         !run_.attempt_failed && !is_restoring() ? settings::duration_ns(in_.cluster.spec(), settings::kBackupKeep) : 0;
     const BackupReport* report = order_on_leader(BackupOrder::CLUSTER, "cluster" + of_run, keep_ns);
     if (report == nullptr) return;
+    run_.has_only_omissions = !run_.attempt_failed && report->error().empty();
     if (report->error().empty()) return end_run(run_.failure);
     end_run(report->error() + (run_.failure.empty() ? "" : "; " + run_.failure));
   }

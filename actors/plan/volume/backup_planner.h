@@ -74,12 +74,14 @@ class BackupPlanner {
     bool is_scheduled = false;         // only such a run leaves out unchanged volumes
     bool next_is_due = false;          // BackupBegun was planned
     std::int64_t ended_at_ns = 0;      // by this leader's clock
+    std::string root;                  // of the cluster, when this leader first saw the run
     std::string secret;                // as in the keys of orders
     std::string opened_with;           // as in BackupState, once BEGIN has succeeded
     std::set<std::string> stored;      // short ids of the newest snapshots in the repository at that time
     std::int64_t volumes_done_ns = 0;  // when CLUSTER was ordered; 0: not yet
     std::string failure;               // of volumes, once they are done
-    bool attempt_failed = false;       // not only omissions
+    bool attempt_failed = false;       // of a volume
+    bool has_only_omissions = false;   // so that repeating it sooner would not help
     std::set<std::string> skipped;     // ids of volumes, and keys of the orders of plain ones
     std::map<std::string, std::int64_t> ordered_at_ns;  // by the key of an order PLAIN
     std::map<std::string, Wait> waits;

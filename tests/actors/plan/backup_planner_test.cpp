@@ -2,11 +2,15 @@
 
 #include <gmock/gmock.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
+#include <ranges>
 #include <string>
+#include <vector>
 
 #include "events/domain/backup.h"
+#include "events/domain/plain_backups.h"
 #include "events/domain/settings.h"
 #include "events/domain/volume.h"
 
@@ -43,12 +47,23 @@ class BackupPlannerTest : public testing::Test {
     held_[name].set_changed_at_ns(1);
   }
 
+  void add_plain(const std::string& name) {
+    VolumeHome& home = *cluster_.add_volumes();
+    home.set_volume(name);
+    home.set_node_id("worker");
+    home.set_hostname("worker");
+  }
+
   void step() {
     const Result<Payload> secret = has_secret_ ? Result<Payload>{secret_} : Refusal{Errc::not_found, "no secret s"};
     BackupInput input{cluster_, {}, "leader", secret, reports_, WallTime{now_}};
     for (const auto& [name, state] : volumes_) input.volumes.push_back({&state, &held_[name], is_up_});
+    for (const VolumeHome& home : cluster_.volumes()) input.plain.push_back({&home, is_up_, false, is_mounted_});
+    input.omitted = omitted_;
     last_ = planner_.plan(input);
-    for (const Event& event : last_.cluster_events) backup::evolve(cluster_, event, {++index_, now_});
+    EXPECT_LE(std::ranges::count(last_.orders | std::views::values, BackupOrder::PLAIN, &BackupOrder::kind), 1);
+    for (const Event& event : last_.cluster_events)
+      (event.has_plain_backup_ended() ? plain_backups::evolve : backup::evolve)(cluster_, event, {++index_, now_});
     for (const auto& [name, events] : last_.volume_events) {
       ++index_;
       for (const Event& event : events) volume::evolve(volumes_[name], event, {index_, now_});
@@ -74,7 +89,7 @@ class BackupPlannerTest : public testing::Test {
   }
 
   BackupReport carry_out(const std::string& node, const BackupOrder& order) {
-    const bool is_volume = order.kind() == BackupOrder::VOLUME;
+    const bool is_volume = order.kind() == BackupOrder::VOLUME || order.kind() == BackupOrder::PLAIN;
     EXPECT_EQ(node, is_volume ? "worker" : "leader");
     EXPECT_EQ(order.SerializeAsString().find("hunter2") == std::string::npos, is_volume);
     done_ += (is_volume ? order.volume() : BackupOrder::Kind_Name(order.kind())) + " ";
@@ -82,6 +97,7 @@ class BackupPlannerTest : public testing::Test {
     BackupReport report;
     report.set_error(errors_[order.kind()]);
     report.set_id(order.kind() == BackupOrder::BEGIN ? stored_ : std::string(64, 'a'));
+    if (order.volume() == "absent") report.clear_id();
     return report;
   }
 
@@ -104,7 +120,8 @@ class BackupPlannerTest : public testing::Test {
   std::string done_, stored_ = "bbbbbbbb aaaaaaaa";
   std::uint64_t index_ = 10;
   std::int64_t now_ = 1'000'000 * kSecondNs, keep_ns_ = -1;
-  bool is_up_ = true, has_secret_ = true;
+  std::vector<backup::Omission> omitted_;
+  bool is_up_ = true, has_secret_ = true, is_mounted_ = true;
 };
 
 TEST_F(BackupPlannerTest, StoresChangedVolumesAndThenTheCluster) {
@@ -224,6 +241,46 @@ TEST_F(BackupPlannerTest, OpensTheRepositoryForARestore) {
   volumes_["db"].clear_opening();
   EXPECT_EQ(after(10), "");
   EXPECT_TRUE(last_.repository.empty());
+}
+
+TEST_F(BackupPlannerTest, StoresThePlainVolumesOfANodeOneAfterTheOther) {
+  volumes_.clear();
+  for (const char* name : {"one", "two"}) add_plain(name);
+  EXPECT_EQ(after(0), "BEGIN one two CLUSTER ");
+  EXPECT_EQ(cluster_.volumes(1).backup().data_at_ns(), now_);
+  is_up_ = false;
+  EXPECT_EQ(after(3600), "BEGIN ");
+  EXPECT_EQ(after(15), "CLUSTER ");
+  EXPECT_THAT(cluster_.backup().failure(),
+              testing::StartsWith("no backup of volume one, volume two; volume one: its node worker is down"));
+  EXPECT_EQ(cluster_.volumes(1).backup().id(), std::string(64, 'a'));
+  EXPECT_EQ(keep_ns_, 0);
+}
+
+TEST_F(BackupPlannerTest, OnlyAVolumeThatNoServiceMountsMayBeAbsent) {
+  add_plain("absent");
+  after(0);
+  EXPECT_THAT(cluster_.backup().failure(), testing::StartsWith("no backup of volume absent"));
+  is_mounted_ = false;
+  after(900);
+  EXPECT_EQ(cluster_.backup().failure(), "");
+}
+
+TEST_F(BackupPlannerTest, AnOmissionFailsTheRunButOldBackupsExpire) {
+  omitted_.push_back({"volume cache of web", "why"});
+  EXPECT_EQ(after(0), "BEGIN db CLUSTER ");
+  EXPECT_THAT(cluster_.backup().failure(),
+              testing::StartsWith("no backup of volume cache of web: why; if it is disposable"));
+  EXPECT_EQ(keep_ns_, 24 * 3600 * kSecondNs);
+  EXPECT_EQ(after(900), "") << "another attempt would leave out the same";
+  EXPECT_EQ(after(2700), "BEGIN CLUSTER ");
+}
+
+TEST_F(BackupPlannerTest, ANewRootIsBackedUpAtOnce) {
+  after(0);
+  cluster_.set_root_ca_cert_pem("new");
+  EXPECT_EQ(after(1), "BEGIN CLUSTER ");
+  EXPECT_EQ(after(1), "");
 }
 
 }  // namespace

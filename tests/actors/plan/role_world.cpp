@@ -127,7 +127,9 @@ bool RoleWorld::change_agent(const plan::RoleEffect& effect, plan::EffectResult&
       process = {.has_key = process.has_key};
       break;
     case Kind::remove_tasks:
-      expect(!process.agent && (may_erase || !disk.file), "a member's tasks are removed");
+      expect(!process.agent && (may_erase || !disk.file ||
+                                (disk.file->restore && disk.file->restore->status.mode != plan::RestoreMode::replace)),
+             "the tasks of a member are removed, and it does not become a drill");
       has_tasks = false;
       break;
     default:

@@ -1,12 +1,14 @@
 #include "events/domain/backup.h"
 
 #include <gmock/gmock.h>
+#include <google/protobuf/text_format.h>
 
 #include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "events/domain/backup_scope.h"
 #include "events/domain/settings.h"
 
 namespace skein {
@@ -89,6 +91,45 @@ TEST(BackupRuns, FailedAndOverdueBackupsAreProblems) {
   EXPECT_THAT(backup::problem(state, idle, WallTime{1401 * kSecondNs}), HasSubstr("wrong password"));
   set("backup.secret", "off");
   EXPECT_THAT(backup::problems(state, WallTime{1401 * kSecondNs}), ElementsAre());
+}
+
+// What a backup leaves out of a service with this mode and mount. The volume "known" is backed up.
+std::string omitted_of(const std::string& service, const std::string& mount) {
+  ServiceSpec spec;
+  EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(
+      "name: 's' " + service + " task { container { mounts { target: '/t' " + mount + " } } }", &spec));
+  const auto found = backup::omissions(spec, [](const std::string& name) { return name == "known"; });
+  return found.empty() ? "" : found.front().what;
+}
+
+TEST(BackupScope, LastingDataThatNoBackupHasIsNamed) {
+  const std::string one = "replicated { replicas: 1 }", three = "replicated { replicas: 3 }";
+  EXPECT_EQ(omitted_of(three, "type: VOLUME source: 'v'"), "volume v of s");
+  EXPECT_EQ(omitted_of("global {}", "type: VOLUME source: 'v'"), "volume v of s");
+  EXPECT_EQ(omitted_of(one, "type: VOLUME source: 'v' read_only: true"), "volume v of s");
+  EXPECT_EQ(omitted_of(one, "type: VOLUME source: 'v' volume_driver: 'rclone'"), "volume v of s");
+  EXPECT_EQ(omitted_of(one, "type: VOLUME source: 'v' volume_options { key: 'o' value: 'bind' }"), "volume v of s");
+  EXPECT_EQ(omitted_of(one, "type: VOLUME source: '{{.Node.ID}}'"), "volume {{.Node.ID}} of s");
+  EXPECT_EQ(omitted_of(one, "source: '/srv/db'"), "bind mount /srv/db of s");
+  for (const char* mount :
+       {"type: VOLUME", "type: TMPFS", "type: VOLUME source: 'v{{.Task.Slot}}'", "type: VOLUME source: 'v{{.Task.ID}}'",
+        "type: VOLUME source: 'known' read_only: true", "type: VOLUME source: 'v' volume_driver: 'skein'",
+        "type: VOLUME source: 'v' volume_options { key: 'type' value: 'tmpfs' }", "source: '/etc/app' read_only: true",
+        "source: '/var/run/docker.sock'"})
+    EXPECT_EQ(omitted_of(three, mount), "") << mount;
+  EXPECT_EQ(omitted_of(one, "type: VOLUME source: 'v'"), "");
+}
+
+TEST(BackupScope, LabelsMarkDataAsDisposable) {
+  const auto with = [](const std::string& key, const std::string& value) {
+    return omitted_of("global {} labels { key: 'com.docker.stack.namespace' value: 'shop' } labels { key: '" + key +
+                          "' value: '" + value + "' }",
+                      "type: VOLUME source: 'shop_cache'");
+  };
+  for (const char* value : {"shop_cache", "cache", "image, /t"})
+    EXPECT_EQ(with("skein.backup.skip", value), "") << value;
+  EXPECT_EQ(with("skein.volumes", "disposable"), "");
+  EXPECT_EQ(with("skein.backup.skip", "shop,,/"), "volume shop_cache of s");
 }
 
 }  // namespace

@@ -56,11 +56,11 @@ class RepeatedRestoresTest(RestoreSteps):
         self.inside(worker, "copied", "echo newest >/data/rows; sync")
         written = self.inside(worker, "copied", "date -u -r /data/rows +%Y-%m-%dT%H:%M:%SZ")
         worker.power_off()
-        backup = self.restore_with_data(repository)
+        backup = self.restore_with_data(repository, "--keep-nodes")
         worker.start()
         self.assertEqual(self.inside(worker, "copied", "cat /data/rows; echo later >/data/rows; sync"), "kept")
         worker.power_off()
-        self.restore_with_data(repository, *backup)
+        self.restore_with_data(repository, "--keep-nodes", *backup)
         manager.docker("node", "update", "--availability", "active", manager.name)
         self.assertEqual(self.inside(manager, "copied", "cat /data/rows"), "kept")
 

@@ -48,7 +48,7 @@ class WrongClockTest(unittest.TestCase):
         node.skein("backup", "--now")
         stored = json.loads(subprocess.check_output(["restic", "--no-cache", "-r", folder, "snapshots", "--json"],
                                                     env=dict(os.environ, RESTIC_PASSWORD=PASSWORD), timeout=60))
-        self.assertEqual(["cluster" in each["tags"] for each in stored], [False, True])
+        self.assertEqual(sorted(each["tags"][0] for each in stored), ["cluster", "image", "volume"])
         for each in stored:
             self.assertTrue(began - 2 <= seconds_of(each["time"]) - DAY <= time.time(), each["time"])
 

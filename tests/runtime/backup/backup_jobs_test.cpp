@@ -83,5 +83,17 @@ TEST(BackupJobs, ErrorsLoseSecrets) {
   EXPECT_EQ(without_repository_secrets("user@host", {"RESTIC_REPOSITORY=sftp:user@host:/srv"}), "user@host");
 }
 
+TEST(BackupJobs, AnImageStaysOnlyWhileABackupOfTheClusterNeedsIt) {
+  const std::vector<ResticSnapshot> all{
+      {"old", "skein-c", WallTime{1}, {"image", "id=1"}},
+      {"base", "skein-c", WallTime{1}, {"image", "id=2"}},
+      {"c1", "skein-c", WallTime{1}, {"cluster", "with-images", "needs=old", "needs=base"}},
+      {"c5", "skein-c", WallTime{5}, {"cluster", "with-images", "needs=base"}},
+      {"c9", "skein-c", WallTime{9}, {"cluster"}}};
+  EXPECT_THAT(outdated_backups(all, WallTime{4}), testing::IsEmpty());
+  EXPECT_THAT(outdated_backups(all, WallTime{5}), testing::ElementsAre("old", "c1"));
+  EXPECT_THAT(outdated_backups(all, WallTime{9}), testing::ElementsAre("old", "base", "c1", "c5"));
+}
+
 }  // namespace
 }  // namespace skein
