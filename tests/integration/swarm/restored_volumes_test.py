@@ -88,7 +88,7 @@ class RestoredVolumesTest(RestoreSteps):
         manager.docker("swarm", "leave", "--force")
         manager.skein("restore", "--repository", repository, "--with-data", status=125)
         self.assertIn("needs --replace", manager.stderr)
-        manager.skein("restore", "--repository", repository, "--replace", "--with-data")
+        manager.skein("restore", "--repository", repository, "--replace", "--with-data", "--keep-nodes")
         worker.start()
         self.assertEqual(self.inside(worker, "copied", "cat /data/rows"), "kept")
         self.assertTrue(has_newest(worker, "s*"))
