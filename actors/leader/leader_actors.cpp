@@ -62,7 +62,7 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
   images_.emplace(command_parts(), args_.seed->service_images);
   commands_.emplace(command_parts(), admission_);
   scheduler_ = spawn_scheduler(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, networks_actor_,
-                                         args_.node_id, args_.self, args_.table->now()->epoch_began.value() != 0});
+                                         args_.node_id, args_.self, args_.table->now()->epoch_began.value()});
   reaper_ = spawn_reaper(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, args_.node_id});
   membership_ = spawn_membership(
       parent_, {args_.node_id, admission_.nodes(), args_.table, args_.log, AggregateRouter{args_.self}});

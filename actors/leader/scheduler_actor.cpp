@@ -336,6 +336,7 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
           [self] { queue_again(self); }},
       state.placer, state.volumes);
   plan::VolumeDirector& director = state.copied_volumes->director();
+  director.set_restored_at(args.restored_at);
   on_cluster(self, args.seed->cluster);
   for (const Object& object : args.seed->objects)
     if (const auto volume = object.as<ClusterVolume>()) state.copied_volumes->set_volume(volume, false);
@@ -380,7 +381,7 @@ void on_volumes_reported(SchedulerSelf self, const VolumesReported& said) {
   if (said.reports->has_holdings()) {
     state.copied_volumes->places().on_holdings(said.node_id, said.reports->holdings());
     for (const VolumePlace& place : said.reports->holdings().owned())
-      if (state.args.may_be_restored) state.volumes.recover({place.volume(), place.service()}, said.node_id);
+      if (state.args.restored_at != 0) state.volumes.recover({place.volume(), place.service()}, said.node_id);
     log_homes(self);
   }
   const auto is_unknown = [&](const VolumeReport& report) {

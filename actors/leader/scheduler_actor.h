@@ -39,7 +39,7 @@ struct SchedulerArgs {
   NetworksActor networks;  // assigns tasks that need addresses
   std::string node_id;
   LeadershipActor leadership;
-  bool may_be_restored = false;  // the log was restored or forced, so nodes may know more than it does
+  std::uint64_t restored_at = 0;  // not 0: the log was restored or forced at this index, so nodes may know more
 };
 
 SchedulerActor spawn_scheduler(caf::local_actor& parent, SchedulerArgs args);

@@ -58,6 +58,7 @@ class VolumeDirector {
   void reported(const std::string& id, const VolumeReports& reports, std::int64_t now_ns);
   void stack_is(const std::string& volume, std::vector<WaitingTask> tasks, std::uint64_t index);
   void secret_is(Result<Payload> secret);  // that the setting backup.secret names
+  void set_restored_at(std::uint64_t index) { facts_.restored_at = index; }
   void set_log_kind(std::uint32_t level, bool is_drill);
   // The outcome of a proposal or a creation. `failure`: why it was refused; empty: it was not.
   void answered(const std::string& name, const std::string& failure, std::int64_t now_ns);

@@ -53,6 +53,8 @@ std::string node_for_copy(const VolumeFacts& facts, const ClusterVolume& volume,
 }
 
 void set_standby(const VolumeFacts& facts, const ClusterVolume& volume, VolumeCopy& copy) {
+  if (may_have_taken_over(facts, volume, copy)) return;  // so the owner needs its lease
+  if (copy.standby_index() < facts.restored_at) copy.clear_standby_index();
   const VolumeCopyStatus* status = status_of_copy(facts.owner_report(volume), copy.node_id());
   const bool is_unreachable = facts.is_lost(copy.node_id()) || (status != nullptr && !status->reachable());
   if (volume::options_of(volume).failover_ns == 0 || is_unreachable) return copy.clear_standby_index();
@@ -65,6 +67,13 @@ const VolumeCopyStatus* status_of_copy(const VolumeReport* owner_report, const s
   if (owner_report == nullptr) return nullptr;
   const auto found = std::ranges::find(owner_report->copies(), node_id, &VolumeCopyStatus::node_id);
   return found == owner_report->copies().end() ? nullptr : &*found;
+}
+
+bool may_have_taken_over(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeCopy& copy) {
+  if (copy.standby_index() <= 1 || copy.standby_index() >= facts.restored_at) return false;
+  const VolumeReport* report = facts.report(copy.node_id(), volume);
+  return facts.placer.node(copy.node_id()) != nullptr &&
+         (report == nullptr || !report->known() || report->epoch() > volume.epoch());
 }
 
 // A copy that is not wanted any more stays until enough others are complete.
@@ -97,7 +106,7 @@ std::vector<VolumeCopy> wanted_copies(const VolumeFacts& facts, const ClusterVol
   std::erase_if(copies, [&](const VolumeCopy& copy) {
     const VolumeReport* report = facts.report(copy.node_id(), volume);
     const bool has_to_retire = facts.is_ready(copy.node_id()) && (report == nullptr || report->live_epoch() != 0);
-    return !has_to_retire &&
+    return !has_to_retire && !may_have_taken_over(facts, volume, copy) &&
            std::ranges::none_of(lasting, [&](const VolumeCopy* kept) { return kept->node_id() == copy.node_id(); }) &&
            !may_have_writable_data(facts, volume, copy.node_id(), now_ns, decision);
   });

@@ -102,8 +102,9 @@ struct VolumeFacts {
   std::set<std::string> opening_from_snapshot;                     // names
   std::string repository_problem;                                  // BackupPlan.repository_problem
   std::int64_t began_ns = 0;                                       // when this term was first told of a volume
-  std::int64_t last_periodic_turn_ns = 0;                          // of any volume
-  bool logs_plain_backups = true;                                  // the level of the log allows their events
+  std::uint64_t restored_at = 0;           // the first index after a restore of the log; 0: none
+  std::int64_t last_periodic_turn_ns = 0;  // of any volume
+  bool logs_plain_backups = true;          // the level of the log allows their events
   bool is_drill = false;
   ClockJump clock_jump;  // the last one before this term
 

@@ -317,6 +317,12 @@ std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, 
         "volume restore",
         where);
   if (report != nullptr && !report->error().empty()) return where + ", which cannot open it: " + report->error();
+  for (const VolumeCopy& copy : volume.copies())
+    if (may_have_taken_over(facts, volume, copy))
+      return fmt::format(
+          "{0}, but {1} may have taken it over since the cluster's backup; wait for that node, or give "
+          "its data up: docker node rm --force {1}",
+          where, copy.hostname());
   if (!volume.opening().source().backup().empty() && !facts.repository_problem.empty())
     return fmt::format("volume {} cannot be restored: {}", name, facts.repository_problem);
   return where + kOpeningWait;

@@ -42,6 +42,8 @@ VolumeMove move_between(const VolumeFacts& facts, const std::string& name, const
 
 // ---- director_copies.cpp ----
 const VolumeCopyStatus* status_of_copy(const VolumeReport* owner_report, const std::string& node_id);
+// It was a standby when the backup of a restored log was made, and has not shown that it has not taken over since.
+bool may_have_taken_over(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeCopy& copy);
 std::vector<VolumeCopy> wanted_copies(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns,
                                       VolumeDecision& decision);
 

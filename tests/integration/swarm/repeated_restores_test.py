@@ -44,7 +44,9 @@ class RepeatedRestoresTest(RestoreSteps):
         self.assertEqual(sorted(rows), ["after the first restore", "manual", "newest"])
         manager.skein("volume", "snapshot", "rm", rows["newest"])
         markers = manager.data_root + "/pools/%s/markers/s*" % manager.get("/volumes/copied")["ClusterVolume"]["ID"]
-        wait_until(lambda: len(glob.glob(markers)) == 5, lambda: glob.glob(markers))
+        listing = ("volume", "snapshot", "ls", "copied")
+        wait_until(lambda: len(glob.glob(markers)) == 5 + manager.skein(*listing).count("periodic"),
+                   lambda: glob.glob(markers))
         self.assertEqual(manager.skein("volume", "snapshot", "ls", "copied").count("left-behind"), 2)
 
     def test_an_owner_that_has_missed_the_second_restore_keeps_what_it_wrote(self):

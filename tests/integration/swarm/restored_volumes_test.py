@@ -76,6 +76,30 @@ class RestoredVolumesTest(RestoreSteps):
         self.assertRegex(self.manager.skein("volume", "snapshot", "ls"), "left-behind.*" + last.name)
         self.has_copy("db")
 
+    def test_an_owner_that_has_missed_a_failover_does_not_start_with_its_old_data(self):
+        manager, first, last = self.begin(workers=2)
+        manager.docker("swarm", "update", "--dispatcher-heartbeat", "1s")
+        manager.docker("node", "update", "--availability", "pause", last.name)
+        self.create("db", "--constraint", "node.role==worker",
+                    mount="src=db" + OF_CLUSTER.replace("copies=1", "copies=2,volume-opt=failover=3s"))
+        self.inside(first, "db", "echo old >/data/rows; sync")
+        manager.docker("node", "update", "--availability", "active", last.name)
+        self.has_copy("db")
+        manager.skein("backup", self.backup)
+        first.power_off()
+        wait_until(lambda: manager.skein("volume", "failover", "--yes", "db", status=None), lambda: manager.stderr, 60)
+        self.inside(last, "db", "echo new >/data/rows; sync")
+        last.power_off()
+        self.restore_elsewhere(first.start())
+        wait_until(lambda: self.manager.nodes()[last.name][0] == "Down", self.manager.nodes, 60)
+        self.says("db", last.name + " may have taken it over")
+        self.assertEqual(first.docker("ps", "-q"), "")
+        last.start()
+        wait_until(lambda: last.skein("swarm", "reconnect", self.manager.address, status=None), "it returns")
+        self.says("db", "has newer data on " + last.name)
+        self.manager.skein("volume", "failover", "--yes", "db")
+        self.assertEqual(self.inside(last, "db", "cat /data/rows"), "new")
+
     def test_a_rebuild_keeps_data_of_an_epoch_that_no_node_has_reported_yet(self):
         manager, worker = self.begin(workers=1)
         self.create("copied", "--constraint", "node.role==worker")
