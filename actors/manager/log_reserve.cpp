@@ -20,9 +20,17 @@ bool leads_to_drop(const Event& event) {
          event.has_revert_ended();
 }
 
+void note_reserve(LogState& state) {
+  const bool has = state.args.log->has_reserve();
+  if (std::exchange(state.has_reserve, has) == has) return;
+  state.heard.set_own_warning(problems::kNoReserve, has ? "" : kNoSpaceForLog);
+  if (!has) spdlog::error("log: only the space for a retention is left error={:?}", kNoSpaceForLog);
+}
+
 }  // namespace
 
 Result<void> admit_to_reserve(LogState& state, const Decision& decision) {
+  note_reserve(state);
   if (state.heard.most_are_without(*state.raft, problems::kNoReserve) ||
       std::ranges::any_of(decision.events, leads_to_drop))
     return {};
@@ -31,10 +39,7 @@ Result<void> admit_to_reserve(LogState& state, const Decision& decision) {
 }
 
 bool follow_reserve(LogState& state) {
-  if (const bool has = state.args.log->has_reserve(); std::exchange(state.has_reserve, has) != has) {
-    state.heard.set_own_warning(problems::kNoReserve, has ? "" : kNoSpaceForLog);
-    if (!has) spdlog::error("log: only the space for a retention is left error={:?}", kNoSpaceForLog);
-  }
+  note_reserve(state);
   if (!state.has_reserve && ++state.ticks_without_reserve % kTicksBetweenRefills == 0)
     state.args.disk->beside([](EventLog& log) { log.refill_reserve(); });
   return state.refused_for_space && state.heard.most_are_without(*state.raft, problems::kNoReserve) &&

@@ -37,7 +37,7 @@ class ImageSwarm {
   }
 
   void move_tag(std::uint64_t number) {
-    for (const auto& host : swarm.hosts()) host->executor.image_ids["bb:1"] = numbered_image(number);
+    for (const auto& host : swarm.hosts()) host->executor.image_ids["bb:1"] = host->executor.image_ids[numbered_image(number)] = numbered_image(number);
   }
   void read(const std::function<void(const View&)>& reader) {
     swarm.pass_until("a manager leads", [this] { return swarm.leader() != nullptr; });
@@ -128,6 +128,19 @@ TEST(ImageRuns, TheLogSaysWhatContainersRunWhileTheTagMoves) {
   }
 }
 
+TEST(ImageRuns, ALaterTaskOfAVersionWithoutAPinRunsTheImageOfTheFirst) {
+  ImageSwarm images{1};
+  images.swarm.pass(milliseconds{500});
+  images.move_tag(2);
+  SeededRng rng{1};
+  for (int round = 0; round < 8; ++round) {
+    round == 4 ? images.restart_leader() : images.crash_one(rng);
+    EXPECT_EQ(images.truth(), ImageIds{numbered_image(1)});
+  }
+  images.force();
+  EXPECT_EQ(images.truth(), ImageIds{numbered_image(2)});
+}
+
 TEST(ImageRuns, NodesMayDisagreeAboutATag) {
   ImageSwarm images{1};
   images.swarm.host(2).executor.image_ids["bb:1"] = numbered_image(2);
@@ -170,11 +183,10 @@ TEST(ImageRuns, NodesAreToldAPinnedImageByItsIdUntilAnUpdateIsForced) {
   images.move_tag(2);
   ExactImage old;
   old.set_id(numbered_image(1));
-  for (const auto& host : images.swarm.hosts()) host->executor.image_ids[old.id()] = old.id();
   images.update([&](ServiceSpec& spec) { image_pins::pin(spec, old); });
   images.scale(4);
   EXPECT_EQ(images.truth(), ImageIds{old.id()});
-  images.read([](const View& view) { EXPECT_EQ(view.log_level(), 2U); });
+  images.read([](const View& view) { EXPECT_GT(view.log_level(), kFirstLogLevel); });
   images.force();
   EXPECT_EQ(images.truth(), ImageIds{numbered_image(2)});
 }

@@ -1,4 +1,4 @@
-"""Nodes and clients of release 0.2 beside this one, before and after the log has events that they cannot read."""
+"""Nodes and clients of releases 0.2 and 0.3 beside this one, before and after the log has events that they cannot read."""
 import contextlib
 import lzma
 import os
@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import sys
 import unittest
+from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "integration"))
 from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-import-position
@@ -14,9 +15,9 @@ from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-imp
 VOLUME = ("--mount", "type=volume,src=data,dst=/data")
 
 
-def unpacked(program: str, folder: str) -> str:
-    path = os.path.join(folder, "old-" + program)
-    with lzma.open(os.path.join(os.environ["SKEIN_RELEASES"], "4ea57cb", program + ".xz")) as packed:
+def unpacked(program: str, folder: str, release: str = "4ea57cb") -> str:
+    path = os.path.join(folder, release + "-" + program)
+    with lzma.open(os.path.join(os.environ["SKEIN_RELEASES"], release, program + ".xz")) as packed:
         with open(path, "wb") as file:
             shutil.copyfileobj(packed, file)
     os.chmod(path, 0o755)
@@ -113,7 +114,7 @@ class LogLevelTest(unittest.TestCase):
 
         wait_until(lambda: len(digests()) == 1, digests)
 
-    def test_an_upgraded_cluster_finds_its_volumes_and_waits_when_it_is_told_to(self) -> None:
+    def test_an_upgraded_cluster_finds_its_volumes_and_waits_for_them(self) -> None:
         self.first.program = self.old
         self.found()
         self.second.join(self.first)
@@ -126,21 +127,57 @@ class LogLevelTest(unittest.TestCase):
         self.first.start()
         wait_until(lambda: self.first.http("GET", "/v1.44/swarm")[0] == 200, self.first.log)
         wait_until(lambda: self.owners() == "data node2", self.owners)
-        self.assertIn("skein setting set volumes.wait on", self.first.skein("doctor", status=None))
-        self.assertEqual(set(self.first.skein("setting", "ls", "--format", "{{.Value}}").split()), {"off"})
+        wait_until(lambda: self.settings()["volumes.wait"] == "on", self.settings)
+        self.assertNotIn("skein setting set", self.first.skein("doctor", status=None))
 
         self.first.docker("node", "promote", self.second.name, status=1)
         self.assertIn("update it before it becomes a manager", self.first.stderr)
         self.deploy_by_the_old_client()
 
         self.first.docker("node", "update", "--availability", "drain", self.second.name)
-        wait_until(lambda: self.owners() == "data node1 node2", self.owners)
-        self.first.skein("setting", "set", "volumes.wait", "on")
-        self.assertNotIn("volumes.wait", self.first.skein("doctor", status=None))
-        self.first.docker("node", "update", "--availability", "active", self.second.name)
-        self.first.docker("node", "update", "--availability", "drain", self.first.name)
-        wait_until(lambda: "volume data is on node1" in self.first.docker("service", "ps", "--no-trunc", "db"),
-                   "it waits")
+        wait_until(lambda: "volume data is on node2" in self.first.docker("service", "ps", "--no-trunc", "db"),
+                   lambda: self.first.docker("service", "ps", "--no-trunc", "db"))
+
+    def settings(self) -> dict[str, str]:
+        rows = self.first.skein("setting", "ls", "--format", "{{.Name}} {{.Value}}", status=None).splitlines()
+        return dict(row.split() for row in rows)
+
+    def test_settings_and_images_become_safe_with_the_last_manager_and_no_task_restarts(self) -> None:
+        def upgrade(host: Any, program: str | None) -> None:
+            host.stop()
+            host.program = program
+            host.start()
+            wait_until(lambda: [row[0] for row in self.first.nodes().values()] == ["Ready"] * 2
+                       if self.first.http("GET", "/v1.44/nodes")[0] == 200 else False, host.log, 60)
+
+        def deploy() -> set[str]:
+            self.first.docker("stack", "deploy", "--resolve-image", "never", "-c", "-", "shop",
+                              typed="{version: '3.8', services: {web: {image: 'skein/whoami:1', deploy: {replicas: 2}}}}")
+            self.first.wait_running("shop_web", 2)
+            return {task["ID"] for task in self.first.tasks("shop_web", running=False)}
+
+        self.first.program = self.old
+        self.found()
+        self.second.join(self.first, "manager")
+        wait_until(lambda: self.first.nodes()[self.second.name][2] == "Reachable", self.first.nodes)
+        for host in (self.first, self.second):
+            upgrade(host, unpacked("skeind", host.home, "236ebd86"))
+        for value in ("on", "off"):
+            wait_until(lambda v=value: self.first.skein("setting", "set", "volumes.move", v, status=None), "it is set")
+        tasks = deploy()
+        upgrade(self.first, None)
+        self.assertEqual(deploy(), tasks)
+        self.assertEqual(set(self.settings().values()), {"off"})
+        upgrade(self.second, None)
+        wait_until(lambda: self.settings().get("values.hide") == "on", self.settings)
+        self.assertEqual((self.settings()["volumes.wait"], self.settings()["volumes.move"]), ("on", "off"))
+        self.assertIn("volumes.wait on", self.first.skein("log", "tail", "--filter", "type=SettingChanged"))
+        self.assertEqual(deploy(), tasks)
+        self.first.docker("tag", "skein/whoami:2", "skein/whoami:1")
+        self.first.docker("service", "scale", "--detach", "shop_web=4")
+        self.assertLess(tasks, {task["ID"] for task in self.first.wait_running("shop_web", 4)})
+        self.assertEqual(len({host.docker("inspect", "-f", "{{.Image}}", container) for host in (self.first, self.second)
+                              for container in host.docker("ps", "-q").split()}), 1)
 
     def deploy_by_the_old_client(self) -> None:
         """It tries the deployment on a copy of the state first.

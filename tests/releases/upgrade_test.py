@@ -95,8 +95,9 @@ class UpgradeTest(unittest.TestCase):
         self.assertIn(first.splitlines()[0], (node.docker("logs", "alone") + node.stderr).splitlines()[0])
         with open(node.docker("inspect", "--format", "{{.LogPath}}", "alone"), encoding="utf-8") as file:
             self.assertEqual([line.startswith('{"log":') for line in file][-1], True)
-        made = node.docker("create", "skein/whoami:1")
-        self.assertEqual(node.docker("inspect", "--format", "{{.HostConfig.LogConfig.Config}}", made), "map[]")
+        for container in ("alone", node.docker("create", "skein/whoami:1")):
+            self.assertEqual(node.docker("inspect", "--format", "{{.HostConfig.LogConfig.Config}}", container),
+                             "map[max-file:5 max-size:20m]")
 
     @staticmethod
     def processes(node: Any) -> list[str]:

@@ -179,7 +179,7 @@ class CrashTest(unittest.TestCase):
         kept = {"c%d" % n for n, answer in enumerate(answers) if answer[0] == 201}
         unknown = {"c%d" % n for n, answer in enumerate(answers) if "outcome unknown" in str(answer[1])}
         self.assertEqual(answers[-1][0], 500)
-        self.assertLess(len(kept), 3, "only free pages of the store may take some; the journal must not")
+        self.assertLess(len(kept), 8, "only free pages of the store may take some; its journal and reserve must not")
         self.assertIn("no space left on the disk that holds the event log", answers[-1][1]["message"])
         self.assertTrue(node.runs(), node.log())
         os.remove(ballast)

@@ -99,6 +99,7 @@ class ImagesThatRanTest(unittest.TestCase):
             self.assertNotIn(old[7:], manager.docker("service", "inspect", "shop_web"))
             self.assertEqual(other.docker("run", "--rm", APP, "sh", "-c", "echo $CONTENT"), "new")
             manager.docker("service", "scale", "-d", "shop_web=2")
+            manager.docker("service", "update", "-d", "--env-add", "A=1", "shop_web")
             self.assertIn("keeps image " + old[7:19], manager.stderr)
             wait_for_contents(nodes, "shop_web", ["old", "old"])
             manager.docker(*deploy)

@@ -6,7 +6,7 @@ import subprocess
 import time
 import unittest
 
-from lab import Lab, wait_until
+from lab import Lab, binary, wait_until
 from own_disk import OwnDisk
 
 
@@ -45,7 +45,7 @@ class FullDiskTest(unittest.TestCase):
     def fill(self, host):
         """-> a file to be removed, so that there is room again."""
         ballast = host.data_root + "/ballast"
-        with open(ballast, "wb", buffering=0) as file:
+        with open(ballast, "ab", buffering=0) as file:
             with contextlib.suppress(OSError):
                 while True:
                     file.write(bytes(4096))
@@ -54,7 +54,7 @@ class FullDiskTest(unittest.TestCase):
     def test_it_answers_what_needs_no_log_and_refuses_the_rest_with_the_reason(self):
         (full,), (one, two) = self.swarm_with_full_disks(1, 2)
         ballast = self.fill(full)
-        make_configs(one, "c", 12, os.urandom(400_000))
+        make_configs(one, "c", 30, os.urandom(400_000))  # more than its reserve
         wait_until(lambda: "Unreachable" in one.nodes()[full.name], lambda: "the others show it: %s" % one.nodes())
         self.assertIn("no space left", one.docker("node", "inspect", full.name, "--format", "{{.Status.Message}}"))
         self.assert_waits_for_no_timeout(lambda: full.docker("ps"), 10)
@@ -63,7 +63,7 @@ class FullDiskTest(unittest.TestCase):
         make_configs(two, "more", 1)
         os.remove(ballast)
         wait_until(lambda: "Reachable" in one.nodes()[full.name], lambda: "it follows again: %s" % one.nodes())
-        self.assertEqual(len(full.get("/v1.44/configs")), 13)
+        self.assertEqual(len(full.get("/v1.44/configs")), 31)
 
     def test_the_status_names_the_full_disk_of_the_only_manager(self):
         (full,), _ = self.swarm_with_full_disks(1, 0)
@@ -89,14 +89,14 @@ class FullDiskTest(unittest.TestCase):
         one.docker("config", "create", "before", "-", typed="x")
         ballast = [self.fill(host) for host in full]
         data = base64.b64encode(os.urandom(900_000)).decode()
-        for number in range(6):  # free pages of the store may take some
+        for number in range(12):  # until the leader has heard of it
             large = {"Name": "large%d" % number, "Data": data}
             status, answer = one.http("POST", "/v1.44/configs/create", large, timeout=60)
             if status != 201:
                 break
         self.assertEqual(status, 500, answer)
-        wait_until(lambda: sum("Unreachable" in state[2] for state in one.nodes().values()) == 2,
-                   lambda: "the leader shows both: %s" % one.nodes())
+        wait_until(lambda: one.skein("status", "--format", "json", status=None).count("manager-log-space") == 2,
+                   lambda: "the leader shows both: %s" % one.skein("status", status=None))
         self.assert_waits_for_no_timeout(lambda: one.docker("config", "create", "now", "-", typed="x", status=1), 2)
         self.assertIn("no space left", one.stderr)
         self.assert_waits_for_no_timeout(lambda: one.docker("service", "ls"), 2)
@@ -104,6 +104,25 @@ class FullDiskTest(unittest.TestCase):
             os.remove(file)
         wait_until(lambda: one.http("POST", "/v1.44/configs/create", {"Name": "after", "Data": "eA=="})[0] == 201,
                    lambda: "commands work again: %s" % one.nodes(), 60)
+
+    def test_a_retention_begins_on_a_full_disk(self):
+        (full,), _ = self.swarm_with_full_disks(1, 0)
+        full.stop()
+        subprocess.run([binary("long_log"), full.data_root + "/swarm", "23000"], check=True)
+        wait_until(lambda: full.http("GET", "/v1.44/swarm")[0] == 200, full.start().log)
+
+        def write():
+            self.fill(full)
+            name = "c" + os.urandom(8).hex()
+            return full.http("POST", "/v1.44/configs/create", {"Name": name, "Data": "eHh4" * 10_000})
+
+        refusal = next(answer for status, answer in (write() for _ in range(1000)) if status != 201)
+        self.assertIn("log.keep-size", refusal["message"])
+        self.assertEqual(full.skein("info", "--format", "{{.Swarm.Log.FirstIndex}}"), "1")
+        full.skein("setting", "set", "log.keep-age", "1s")
+        wait_until(lambda: "the log begins with record 12289" in full.log(), full.log, 60)
+        wait_until(lambda: write()[0] == 201, full.log)
+        self.assertIn("the chain is intact", full.skein("log", "verify"))
 
     def test_it_runs_and_starts_again_if_the_keys_of_configs_find_no_room(self):
         for kind, mib in (("ext4", 64), ("btrfs", 200)):

@@ -8,6 +8,11 @@ from lab import Lab, wait_until
 SHELL = shell_image.NAME
 
 
+def running_images(nodes):
+    return {node.docker("inspect", "-f", "{{.Image}}", container, status=None) for node in nodes
+            for container in node.docker("ps", "-q").split()}
+
+
 class SharedImagesTest(unittest.TestCase):
     def test_a_worker_gets_it_from_a_manager(self):
         with Lab() as lab:
@@ -16,34 +21,34 @@ class SharedImagesTest(unittest.TestCase):
             manager.docker("service", "create", "-d", "--no-resolve-image", "--name", "web", "--constraint",
                            "node.role==worker", SHELL, "sleep", "99")
             manager.wait_running("web", 1, 60)
-            ask = ("inspect", "-f", "{{.Id}} {{json .RootFS}}", SHELL)
+            ask = ("inspect", "-f", "{{.Id}} {{json .RootFS}}", manager.docker("images", "-q", SHELL))
             self.assertEqual(worker.docker(*ask), manager.docker(*ask))
             self.assertIn("images: fetched from a manager", worker.log())
+            self.assertEqual(worker.docker("ps", "--format", "{{.Image}}"), SHELL)
 
     def test_a_tag_comes_from_the_manager_that_has_loaded_it_last(self):
         with Lab() as lab:
             *managers, worker = lab.swarm(managers=2, workers=1)
 
-            def run(name, node):
-                managers[0].docker("service", "create", "-d", "--no-resolve-image", "--name", name, "--stop-signal",
-                                   "KILL", "--constraint", "node.hostname==" + node.name, name + ":1", "sleep", "99")
-                managers[0].wait_running(name, 1, 60)
+            def update(at, *flags):
+                at.docker("service", "update", "-d", "--no-resolve-image", *flags, "web")
 
-            for name, (maker, other) in (("one", managers), ("two", managers[::-1])):
-                image = name + ":1"
-                shell_image.load(maker, "ENV V=old" + name, name=image)
-                run(name, other)
-                shell_image.load(maker, "ENV V=new" + name, name=image)
-                maker.docker("save", "-o", maker.home + "/new.tar", image)
-                maker.docker("rmi", image)
-                maker.docker("load", "-i", maker.home + "/new.tar")
-                other.docker("tag", image, name + ":previous")
-                managers[0].docker("service", "update", "-d", "--no-resolve-image", "--replicas", "2",
-                                   "--replicas-max-per-node", "1", "--constraint-rm", "node.hostname==" + other.name,
-                                   "--constraint-add", "node.hostname!=" + maker.name, name)
-                managers[0].wait_running(name, 2, 60)
-                self.assertIn("V=new", worker.docker("inspect", "-f", "{{.Config.Env}}", image))
-                self.assertIn("2 different images under the name " + image, managers[0].skein("why", name))
+            def wait_for(maker):
+                wanted = {maker.docker("inspect", "-f", "{{.Id}}", "app:1")}
+                wait_until(lambda: running_images(managers + [worker]) == wanted, lambda: maker.skein("why", "web"), 60)
+
+            first, second = managers
+            shell_image.load(second, "ENV V=1", 'CMD ["sleep", "99"]', name="app:1")
+            first.create("web", "--mode", "global", "--stop-signal", "KILL", "--update-parallelism", "0", image="app:1")
+            first.wait_running("web", 3, 60)
+            wait_for(second)
+            shell_image.load(first, "ENV V=2", 'CMD ["sleep", "99"]', name="app:1")
+            update(first, "--force")
+            wait_for(first)
+            before = {task["ID"] for task in first.wait_running("web", 3, 60)}
+            update(second, "--force")  # its own image is older
+            wait_until(lambda: len(now := {task["ID"] for task in first.tasks("web")}) == 3 and not now & before, "new")
+            wait_for(first)
 
     def test_a_manager_keeps_it_for_a_service_without_tasks(self):
         with Lab() as lab:
@@ -74,8 +79,7 @@ class SharedImagesTest(unittest.TestCase):
             manager.docker("service", "create", "-d", "--no-resolve-image", "--mode", "global", "--name", "web",
                            "app:1")
             manager.wait_running("web", 3, 60)
-            ask = ("inspect", "-f", "{{.Id}}", "app:1")
-            self.assertEqual({node.docker(*ask) for node in (manager, other)}, {maker.docker(*ask)})
+            self.assertEqual(running_images([manager, maker, other]), {maker.docker("inspect", "-f", "{{.Id}}", "app:1")})
             self.assertIn("images: fetched from another node", manager.log())
 
     def test_a_worker_that_shares_must_prove_a_digest(self):

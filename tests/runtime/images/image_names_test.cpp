@@ -35,6 +35,26 @@ TEST_F(ImageNamesTest, AnImageIsFoundByNameIdAndUniquePrefix) {
   EXPECT_EQ(refusal_text(store->find("bad name")), "invalid reference format");
 }
 
+TEST_F(ImageNamesTest, OnlyUnusedImagesWithoutANameOfTheUsersExpire) {
+  const std::string replaced = load_image("x:1", "1"), named = load_image("x:1", "2"), used = load_image("y:1", "3");
+  const std::string for_tag = load_image("y:1", "4"), of_stack = load_image("y:1", "5");
+  ASSERT_TRUE(store->tag(of_stack, "y", short_id(of_stack)));
+  ASSERT_TRUE(store->tag(named, "y", "1"));
+  const auto expired_at = [&, start = store->find("y:1")->named_at](std::int64_t hour) {
+    std::vector<std::string> ids;
+    for (const Image& image : store->expired({used}, WallTime{start.ns + hour * 3600 * kSecondNs})) ids.push_back(image.id);
+    return ids;
+  };
+  EXPECT_THAT(expired_at(0), ElementsAre());
+  store->set_retention({3600 * kSecondNs * 10, {{short_id(for_tag), "good"}}});
+  EXPECT_THAT(expired_at(100), ElementsAre()) << "they may have been used until now";
+  open();
+  EXPECT_THAT(expired_at(109), ElementsAre());
+  EXPECT_THAT(expired_at(110), testing::UnorderedElementsAre(replaced, of_stack));
+  store->note_use(replaced);
+  EXPECT_THAT(expired_at(111), ElementsAre(of_stack));
+}
+
 TEST_F(ImageNamesTest, TagsMoveAndSurviveARestart) {
   const std::string one = load_image("x:1", "1"), two = load_image("x:2", "2");
   ASSERT_TRUE(store->tag("x:1", "host:5000/y", "best"));
