@@ -37,7 +37,8 @@ class ImageSwarm {
   }
 
   void move_tag(std::uint64_t number) {
-    for (const auto& host : swarm.hosts()) host->executor.image_ids["bb:1"] = host->executor.image_ids[numbered_image(number)] = numbered_image(number);
+    for (const auto& host : swarm.hosts())
+      host->executor.image_ids["bb:1"] = host->executor.image_ids[numbered_image(number)] = numbered_image(number);
   }
   void read(const std::function<void(const View&)>& reader) {
     swarm.pass_until("a manager leads", [this] { return swarm.leader() != nullptr; });

@@ -1,4 +1,4 @@
-"""Nodes and clients of releases 0.2 and 0.3 beside this one, before and after the log has events that they cannot read."""
+"""Nodes and clients of 0.2 and 0.3 beside this one, before and after the log has events that they cannot read."""
 import contextlib
 import lzma
 import os
@@ -151,8 +151,8 @@ class LogLevelTest(unittest.TestCase):
                        if self.first.http("GET", "/v1.44/nodes")[0] == 200 else False, host.log, 60)
 
         def deploy() -> set[str]:
-            self.first.docker("stack", "deploy", "--resolve-image", "never", "-c", "-", "shop",
-                              typed="{version: '3.8', services: {web: {image: 'skein/whoami:1', deploy: {replicas: 2}}}}")
+            file = "{version: '3.8', services: {web: {image: 'skein/whoami:1', deploy: {replicas: 2}}}}"
+            self.first.docker("stack", "deploy", "--resolve-image", "never", "-c", "-", "shop", typed=file)
             self.first.wait_running("shop_web", 2)
             return {task["ID"] for task in self.first.tasks("shop_web", running=False)}
 
@@ -176,8 +176,9 @@ class LogLevelTest(unittest.TestCase):
         self.first.docker("tag", "skein/whoami:2", "skein/whoami:1")
         self.first.docker("service", "scale", "--detach", "shop_web=4")
         self.assertLess(tasks, {task["ID"] for task in self.first.wait_running("shop_web", 4)})
-        self.assertEqual(len({host.docker("inspect", "-f", "{{.Image}}", container) for host in (self.first, self.second)
-                              for container in host.docker("ps", "-q").split()}), 1)
+        images = {host.docker("inspect", "-f", "{{.Image}}", container) for host in (self.first, self.second)
+                  for container in host.docker("ps", "-q").split()}
+        self.assertEqual(len(images), 1)
 
     def deploy_by_the_old_client(self) -> None:
         """It tries the deployment on a copy of the state first.

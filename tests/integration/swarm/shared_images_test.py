@@ -79,7 +79,8 @@ class SharedImagesTest(unittest.TestCase):
             manager.docker("service", "create", "-d", "--no-resolve-image", "--mode", "global", "--name", "web",
                            "app:1")
             manager.wait_running("web", 3, 60)
-            self.assertEqual(running_images([manager, maker, other]), {maker.docker("inspect", "-f", "{{.Id}}", "app:1")})
+            made = maker.docker("inspect", "-f", "{{.Id}}", "app:1")
+            self.assertEqual(running_images([manager, maker, other]), {made})
             self.assertIn("images: fetched from another node", manager.log())
 
     def test_a_worker_that_shares_must_prove_a_digest(self):

@@ -42,7 +42,8 @@ TEST_F(ImageNamesTest, OnlyUnusedImagesWithoutANameOfTheUsersExpire) {
   ASSERT_TRUE(store->tag(named, "y", "1"));
   const auto expired_at = [&, start = store->find("y:1")->named_at](std::int64_t hour) {
     std::vector<std::string> ids;
-    for (const Image& image : store->expired({used}, WallTime{start.ns + hour * 3600 * kSecondNs})) ids.push_back(image.id);
+    for (const Image& image : store->expired({used}, WallTime{start.ns + hour * 3600 * kSecondNs}))
+      ids.push_back(image.id);
     return ids;
   };
   EXPECT_THAT(expired_at(0), ElementsAre());

@@ -14,7 +14,8 @@ constexpr std::int64_t kTrendDisk = std::int64_t{1} << 40;
 // The forecast after `watched`, with a sample every 10 s. `used`: bytes by then.
 std::optional<seconds> forecast_after(seconds watched, const std::function<std::int64_t(seconds)>& used) {
   DiskTrend trend;
-  for (seconds at{0}; at <= watched; at += seconds{10}) trend.add(at, static_cast<std::uint64_t>(kTrendDisk - used(at)));
+  for (seconds at{0}; at <= watched; at += seconds{10})
+    trend.add(at, static_cast<std::uint64_t>(kTrendDisk - used(at)));
   return trend.time_left();
 }
 
