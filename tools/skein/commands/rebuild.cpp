@@ -145,7 +145,7 @@ int restore_cluster_volumes(Session& session, const control::Answer& state) {
   return code;
 }
 
-// A volume that is disposable and has no backup is released, so that its task starts with an empty one.
+// A volume that the run has left out on purpose is released, or tasks and backups would wait for its former node.
 int restore_plain_volumes(Session& session, const control::Answer& state, const control::Answer& services) {
   std::map<std::string, const ServiceSpec*> specs;
   for (const Service& each : services.services()) specs[each.spec().name()] = &each.spec();
@@ -160,16 +160,16 @@ int restore_plain_volumes(Session& session, const control::Answer& state, const 
     if ((home.node_id().empty() && !home.has_restore()) || of_driver.contains(name)) continue;
     const auto spec = specs.find(home.service());
     Command command;
-    if (spec != specs.end() && backup::skips_volume(*spec->second, name) &&
-        last.run() < state.cluster().backup().run()) {
+    const bool is_in_run = last.run() == state.cluster().backup().run() || home.has_restore();
+    if (!is_in_run && (spec == specs.end() || backup::skips_volume(*spec->second, name))) {
       command.mutable_release_volume()->set_volume(name);
       command.mutable_release_volume()->set_service(home.service());
       if (const auto done = submit_for_backup(session, command); !done) code = session.fail(done.refusal());
-      session.console.out << printable("Volume {} is disposable, and begins empty.\n", name);
+      session.console.out << printable(
+          "Volume {} has no backup, and is released: it is disposable, or its service is gone.\n", name);
       continue;
     }
-    const bool was_absent = spec == specs.end() && last.id().empty() && last.failure().empty();
-    if (was_absent || !ordered.emplace(name, home.node_id()).second) continue;
+    if (!ordered.emplace(name, home.node_id()).second) continue;
     command.mutable_restore_plain_volume()->set_volume(name);
     command.mutable_restore_plain_volume()->set_service(home.service());
     command.mutable_restore_plain_volume()->set_owner_is_lost(true);
