@@ -66,7 +66,8 @@ class RebuildTest(unittest.TestCase):
         file = self.repository(first)
         first.skein("backup", "--now")
         self.assertRegex(first.skein("backup", "--status"), r"shop_rows +\w{8} ")
-        self.assertIn("It lacks image shop/db:1, volume shop_copied, volume shop_rows.",
+        image = first.get("/services/shop_db")["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"]
+        self.assertIn("It lacks image %s, volume shop_copied, volume shop_rows." % image,
                       first.skein("backup", first.home + "/file"))
         for host in old:
             host.power_off()
@@ -80,7 +81,7 @@ class RebuildTest(unittest.TestCase):
         other.join(new)
         self.assertEqual(inside(other, "shop_db", "cat /mark /rows/t /copied/t; stat -c %u:%g /rows /rows/t").split(),
                          ["built", "plain", "copied", "70:71", "70:71"])
-        self.assertEqual(new.docker("image", "ls", "--format", "{{.Repository}}:{{.Tag}}"), "shop/db:1")
+        self.assertEqual(new.docker("image", "ls", "--format", "{{.Repository}}:{{.Tag}}"), image)
         new.skein("backup", "--now")
         wait_until(lambda: "No problems" in new.skein("status", status=None), lambda: new.skein("status", status=None))
         for listing in (("volume", "owners"), ("volume", "snapshot", "ls")):

@@ -146,9 +146,9 @@ int restore_cluster_volumes(Session& session, const control::Answer& state) {
 }
 
 // A volume that the run has left out on purpose is released, or tasks and backups would wait for its former node.
-int restore_plain_volumes(Session& session, const control::Answer& state, const control::Answer& services) {
+int restore_plain_volumes(Session& session, const control::Answer& state) {
   std::map<std::string, const ServiceSpec*> specs;
-  for (const Service& each : services.services()) specs[each.spec().name()] = &each.spec();
+  for (const Service& each : state.services()) specs[each.spec().name()] = &each.spec();
   std::set<std::string> of_driver;
   for (const ClusterVolume& each : state.volumes()) of_driver.insert(each.spec().name());
   std::set<std::pair<std::string, std::string>> ordered;  // volume and node
@@ -212,10 +212,9 @@ int restore_all_data(Session& session, const RepositoryRestore& flags) {
     return session.complain(
         "No volume is restored. Type `docker swarm leave --force`, and repeat the command with the unlock key as its "
         "input.");
-  const auto state = ask_for_backup(session, control::VOLUMES);
-  const auto services = state ? ask_for_backup(session, control::SERVICES) : state;
-  if (!services) return session.fail(services.refusal());
-  int code = restore_plain_volumes(session, *state, *services);
+  const auto state = ask_for_all_data(session);
+  if (!state) return session.fail(state.refusal());
+  int code = restore_plain_volumes(session, *state);
   code = std::max(code, restore_cluster_volumes(session, *state));
   if (!flags.keep_nodes) code = std::max(code, remove_former_nodes(session));
   session.console.out << "A volume is fetched when a service needs it; `docker service ps` says why a task waits.\n";

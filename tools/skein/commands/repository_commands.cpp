@@ -44,6 +44,17 @@ Result<control::Answer> ask_for_backup(Session& session, control::Kind kind) {
   return once_there_is_a_leader(session, [&] { return ask_at_once(session, kind); });
 }
 
+Result<control::Answer> ask_for_all_data(Session& session) {
+  Result<control::Answer> all = ask_for_backup(session, control::CLUSTER);
+  for (const control::Kind kind : {control::VOLUMES, control::SERVICES}) {
+    Result<control::Answer> part = all ? ask_for_backup(session, kind) : all.refusal();
+    if (!part) return part;
+    part->clear_cluster();
+    all->MergeFrom(*part);
+  }
+  return all;
+}
+
 Result<Outcome> submit_for_backup(Session& session, const Command& command) {
   return once_there_is_a_leader(session, [&] { return session.client->submit(command); });
 }
@@ -99,14 +110,13 @@ int show_backup_status(Session& session) {
 }
 
 void name_what_a_file_lacks(Session& session) {
-  const auto state = ask_at_once(session, control::VOLUMES);
-  const auto services = state ? ask_at_once(session, control::SERVICES) : state;
-  if (!services) return void(session.console.out << "It has no volumes and no images.\n");
+  const auto state = ask_at_once(session, control::NODES) ? ask_for_all_data(session) : invalid("there is no leader");
+  if (!state) return void(session.console.out << "It has no volumes and no images.\n");
   std::set<std::string> parts;
   for (const ClusterVolume& each : state->volumes()) parts.insert("volume " + each.spec().name());
   for (const VolumeHome& home : state->cluster().volumes())
     if (!home.node_id().empty()) parts.insert("volume " + home.volume());
-  for (const Service& each : services->services()) {
+  for (const Service& each : state->services()) {
     const ExactImage* pinned = image_pins::pinned(each.spec().task());
     if (pinned != nullptr && pinned->digest().empty()) parts.insert("image " + each.spec().task().container().image());
     for (const backup::Omission& omitted :

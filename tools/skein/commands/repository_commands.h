@@ -14,8 +14,9 @@ int show_backup_status(Session& session);
 void name_what_a_file_lacks(Session& session);  // the volumes and images that only a repository gets
 
 std::string backup_time_text(std::int64_t ns);
-// These two wait for a minute at most while the cluster has no leader.
+// These three wait for a minute at most while the cluster has no leader.
 Result<control::Answer> ask_for_backup(Session& session, control::Kind kind);
+Result<control::Answer> ask_for_all_data(Session& session);  // the cluster with its homes, volumes and services
 Result<Outcome> submit_for_backup(Session& session, const Command& command);
 
 }  // namespace skein::cli
