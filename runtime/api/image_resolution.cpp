@@ -37,6 +37,16 @@ bool managers_read_pins(const View& view) {
          });
 }
 
+// As the leader will, so that the two specs can be compared.
+void use_network_ids(const View& view, const ServiceSpec& current, ServiceSpec& wanted) {
+  for (const NetworkAttachmentConfig& attached : service::networks(current)) {
+    const NetworkPtr network = view.network(attached.target());
+    for (auto* list : {wanted.mutable_networks(), wanted.mutable_task()->mutable_networks()})
+      for (NetworkAttachmentConfig& each : *list)
+        if (network && each.target() == network->spec().name()) each.set_target(network->id());
+  }
+}
+
 // Where all nodes are alike, an image for another processor is meant to be emulated.
 bool restricts_nodes(const ExactImage& image, Gateway& gateway) {
   if (image.architecture() == images::this_platform().architecture) return true;
@@ -79,6 +89,7 @@ class ImageResolution {
     const auto read = [this](const View& view) {
       may_pin_ = managers_read_pins(view);
       if (command_.has_update_service()) current_ = view.service(command_.update_service().service_id());
+      if (current_) use_network_ids(view, current_->spec(), spec_);
       if (!current_ || image_pins::pinned(current_->spec().task()) != nullptr) return;
       ran_ = ran_images(view, *current_);
       if (!ran_.empty()) ran_one_ = ran_.front();

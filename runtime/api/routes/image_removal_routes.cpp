@@ -95,9 +95,9 @@ Result<KeptReasons> images_to_keep(const ApiContext& context) {
     return Refusal{used.refusal().code, "cannot tell which images to keep (images.keep): " + used.refusal().text +
                                             "; \"docker rmi\" removes single images"};
   const std::string period{settings::value_of(cluster->spec(), settings::kImagesKeep)};
+  keep_images_of_services(context, *gateway, reasons);
   for (const std::string& id : *used)
     reasons.try_emplace(id, "a service has used it in the last " + period + " (images.keep)");
-  keep_images_of_services(context, *gateway, reasons);
   return reasons;
 }
 
