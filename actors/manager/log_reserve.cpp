@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "events/domain/problems.h"
@@ -24,7 +25,7 @@ void note_reserve(LogState& state) {
   const bool has = state.args.log->has_reserve();
   if (std::exchange(state.has_reserve, has) == has) return;
   state.heard.set_own_warning(problems::kNoReserve, has ? "" : kNoSpaceForLog);
-  if (!has) spdlog::error("log: only the space for a retention is left error={:?}", kNoSpaceForLog);
+  if (!has) spdlog::error("log: only the space for a retention is left error={:?}", std::string_view{kNoSpaceForLog});
 }
 
 }  // namespace

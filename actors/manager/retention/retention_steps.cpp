@@ -226,7 +226,9 @@ Result<void> move_beginning(const RetentionParts& parts, const RetentionStep& st
       return stored;
   if (Result<void> dropped = parts.log->drop_before(next(step.to)); !dropped) return dropped;
   if (!begins_segments) return {};
-  return parts.segments->begin_after(step.to, state.whole_state());
+  const Result<void> begun = parts.segments->begin_after(step.to, state.whole_state());
+  // Stored states have no reserve, and must not hold up a retention on a full disk. The next step tries again.
+  return !begun && begun.refusal().code == Errc::exhausted ? Result<void>{} : begun;
 }
 
 LogStatus log_status_of(const RetentionParts& parts, const RetentionFacts& facts) {
