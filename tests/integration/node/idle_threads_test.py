@@ -28,7 +28,8 @@ def timed_waits(daemon):
     for path in glob.glob("/proc/%d/task/*/syscall" % daemon.process.pid):
         with contextlib.suppress(OSError):
             call = pathlib.Path(path).read_text(encoding="ascii").split()
-            if call[0] == FUTEX[platform.machine()] and int(call[4], 16) != 0:
+            is_of_allocator = "jemalloc" in pathlib.Path(path).with_name("comm").read_text(encoding="utf-8")
+            if call[0] == FUTEX[platform.machine()] and int(call[4], 16) != 0 and not is_of_allocator:
                 found.append(int(call[2], 16) & FUTEX_CLOCK_REALTIME != 0)
     return found
 

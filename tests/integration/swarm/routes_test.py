@@ -130,14 +130,14 @@ class RoutesTest(unittest.TestCase):
         self.assertNotEqual(self.other.ask(self.worker, "shop.test", first=line).status, 200)
 
     def test_http_is_redirected_and_http2_is_offered_where_it_is_safe_or_needed(self):
-        self.relabel(https="redirect")
+        self.relabel(https="redirect", protocol="http")
         answer = self.client.ask(self.worker, "extra.test:80", "/a?b=c")
         self.assertEqual((answer.status, answer.headers["Location"]), (308, "https://extra.test/a?b=c"))
         self.client.wait_for(self.worker, "extra.test", tls=True)
 
         def version():
             return self.worker.curl("-k", "-o", "/dev/null", "-w", "%{http_version}", "--resolve",
-                                    "extra.test:443:127.0.0.1", "https://extra.test/")[1]
+                                    "extra.test:443:127.0.0.1", "https://extra.test/.well-known/skein/health")[1]
         is_old = "version 2.6." in subprocess.run(["haproxy", "-v"], capture_output=True, text=True, check=True).stdout
         self.assertEqual(version(), "1.1" if is_old else "2")
         self.change_labels(extra__protocol="h2c")
