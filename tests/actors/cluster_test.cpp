@@ -139,10 +139,10 @@ TEST(ClusterTest, AnImageThatIsMissingIsTriedOncePerDelay) {
   node.actors.pass(21s);
   const auto tries = std::count_if(node.executor.calls.begin(), node.executor.calls.end(),
                                    [](const std::string& call) { return call.starts_with("prepare"); });
-  EXPECT_EQ(tries, 6) << "at once, its replacement too, then every five seconds";
+  EXPECT_EQ(tries, 4) << "at once, its replacement too, then after 5 and 10 more seconds";
   for (const TaskPtr& task : node.tasks(TASK_REJECTED)) EXPECT_EQ(task->status().error(), "No such image: bb:1");
   node.executor.refuse_prepare.clear();
-  node.actors.pass(11s);
+  node.actors.pass(55s);
   EXPECT_EQ(node.executor.running(), 1U);
 }
 

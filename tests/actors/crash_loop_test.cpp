@@ -13,7 +13,9 @@ TEST(CrashLoop, TheWaitGrowsThroughAChangeOfLeaderAndEndsAfterAGoodRun) {
   TestSwarm swarm;
   swarm.found(1);
   TestHost& host = swarm.host(1);
-  const std::string id = swarm.done(host, create_service("app")).object_id();
+  Command command = create_service("app");
+  command.mutable_create_service()->mutable_spec()->mutable_replicated()->set_replicas(1);
+  const std::string id = swarm.done(host, command).object_id();
   const auto running = [&host] {
     return std::ranges::find_if(host.executor.containers, [](const auto& each) { return each.second.running; });
   };

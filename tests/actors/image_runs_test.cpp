@@ -131,7 +131,7 @@ TEST(ImageRuns, TheLogSaysWhatContainersRunWhileTheTagMoves) {
 
 TEST(ImageRuns, ALaterTaskOfAVersionWithoutAPinRunsTheImageOfTheFirst) {
   ImageSwarm images{1};
-  images.swarm.pass(milliseconds{500});
+  images.scale(3);
   images.move_tag(2);
   SeededRng rng{1};
   for (int round = 0; round < 8; ++round) {

@@ -133,7 +133,7 @@ class ImagesTest(MixedCluster):
                 shell_image.load(manager, 'CMD ["sleep", "999"]')
                 manager.create("web", "--constraint", "node.role==worker", image=shell_image.NAME)
                 manager.wait_running("web", 1)
-                ask = ("inspect", "-f", "{{.Id}} {{json .RootFS}}", shell_image.NAME)
+                ask = ("inspect", "-f", "{{.Id}} {{json .RootFS}}", manager.docker("images", "-q", shell_image.NAME))
                 self.assertEqual(worker.docker(*ask), manager.docker(*ask))
 
 

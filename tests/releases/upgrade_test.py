@@ -16,7 +16,7 @@ from typing import Any
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "integration"))
 from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-import-position
 from lmdb_file import integer_keys  # noqa: E402  pylint: disable=wrong-import-position
-from mixed_cluster_test import go_back_after_a_kill  # noqa: E402  pylint: disable=wrong-import-position
+from mixed_cluster_test import log_format  # noqa: E402  pylint: disable=wrong-import-position
 
 PORTS = (8080, 8081)
 
@@ -158,7 +158,11 @@ class GoingBackTest(unittest.TestCase):
 
         self.first.docker("config", "create", "last", "-", typed="last")
         wait_until(read, self.second.log)
-        go_back_after_a_kill(self, self.second, 6, 3)
+        self.second.kill()
+        self.assertEqual(log_format(self.second), 6)
+        self.second.start().stop()
+        self.assertEqual(log_format(self.second), 3)
+        self.second.start()
         wait_until(read, self.second.log)
 
 

@@ -113,6 +113,8 @@ TEST(SpecChanges, EveryFieldOfEverySpecIsFoundAndRestartsAsTheRolloutDoes) {
       dynamic_cast<ServiceSpec&>(*full).mutable_replicated();
     }
     for (const Path& path : leaves) {
+      const auto is_pin = [](const auto* field) { return field->message_type() == ImagePin::descriptor(); };
+      if (std::ranges::any_of(path, is_pin) && path.back()->name() != "digest") continue;  // only its image counts
       expect_found(*full, path, 2);
       expect_found(*bare, path, 3);
     }
