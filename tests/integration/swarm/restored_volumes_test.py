@@ -172,8 +172,8 @@ class RestoredVolumesTest(RestoreSteps):
         self.create("plain", "--constraint", "node.role==worker")
         self.inside(first, "plain", "echo old >/data/rows")
         wait_until(lambda: first.name in manager.skein("volume", "owners"), "the home is logged")
-        manager.skein("backup", self.backup)
         manager.docker("node", "update", "--availability", "active", second.name)
+        manager.skein("backup", self.backup)
         manager.skein("volume", "release", "--node", second.name, "plain")
         manager.docker("service", "update", "--detach", "--force", "--no-resolve-image", "plain")
         later = {"later": "src=later,dst=/data", "copied": MOUNTS["copied"]}
