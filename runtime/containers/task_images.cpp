@@ -61,7 +61,8 @@ Result<void> pull_task_image(const ContainerSpec& spec, const RegistryCredential
   if (is_pinned && !is_same_repository(pinned.digest(), spec.pin().reference()))
     return Refusal{Errc::not_found, "the service is pinned to this image of " + spec.pin().reference() +
                                         ", which did not come from its registry; no manager has it, and no node "
-                                        "with the label skein.images=share"};
+                                        "with the label skein.images=share. \"docker service update --force\" "
+                                        "takes the image that has the name at present"};
   const auto pulled =
       images.pull({is_pinned ? pinned.digest() : spec.image(), {}, credentials, stop}, [](const nlohmann::json&) {});
   if (!pulled) return pulled.refusal();

@@ -122,7 +122,9 @@ class FullDiskTest(unittest.TestCase):
         full.skein("setting", "set", "log.keep-age", "1s")
         wait_until(lambda: "the log begins with record 12289" in full.log(), full.log, 60)
         wait_until(lambda: write()[0] == 201, full.log)
-        self.assertIn("the chain is intact", full.skein("log", "verify"))
+        os.remove(full.data_root + "/ballast")
+        self.assertIn("the chain is intact", full.skein("log", "verify", "--deep"))
+        full.skein("service", "ls", "--at", "13000")
 
     def test_it_runs_and_starts_again_if_the_keys_of_configs_find_no_room(self):
         for kind, mib in (("ext4", 64), ("btrfs", 200)):

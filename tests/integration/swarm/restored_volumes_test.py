@@ -205,10 +205,11 @@ class RestoredVolumesTest(RestoreSteps):
         old.skein("restore", "--replace", self.backup)
         self.assertEqual(self.inside(old, "plain", "cat /data/rows"), "kept")
         self.starts_anew_after_its_removal(old)
+        old.docker("save", "-o", old.home + "/image.tar", shell_image.NAME)
         old.power_off()
 
         self.manager = new = self.lab.host().start()
-        shell_image.load(new)
+        new.docker("load", "-i", old.home + "/image.tar")
         new.skein("restore", "--replace", "--advertise-addr", new.address, self.backup)
         self.says("plain", "restored from a backup without plain volumes")
         self.assertEqual(new.docker("volume", "ls", "-q"), "")
