@@ -291,6 +291,9 @@ class LayingOut {
         layout_.refused.emplace(sandbox.task, why->second);
     }
     add_egress(space, name, egress_leg(sandbox));
+    // An answer needs some route before its mark leads it back. This one has no gateway, so it is no way out.
+    if (!sandbox.egress && rules.outward_address.none() && !rules.ingress_link.empty())
+      space.routes.insert({{}, {}, rules.ingress_link});
     if (has_names(sandbox)) {
       space.rules6 = sandbox_rules6(sixth(rules.vips));
       space.task_rules = std::make_shared<const SandboxRules>(std::move(rules));

@@ -90,7 +90,7 @@ class RebuildTest(unittest.TestCase):
         for host in (second, third):  # a majority of the old managers
             host.start(wait=False)
         for host in (second, third):
-            wait_until(lambda h=host: h.is_ready() and "replaced" in h.log(), host.log, 60)
+            wait_until(lambda h=host: h.is_ready() and "was excluded" in h.log(), host.log, 60)
             host.docker("config", "create", "apart", __file__, status=1)
 
     def test_a_volume_that_is_being_written_comes_back_as_of_one_instant(self):
