@@ -26,6 +26,10 @@ struct JointMoves : testing::TestWithParam<std::string>, VolumeCluster {
       mount.set_target("/" + name);
       mount.set_volume_driver(name == "table" ? GetParam() : "");
       mount.set_has_volume_options(!mount.volume_driver().empty());
+      if (!mount.has_volume_options()) continue;
+      Label& option = *mount.add_volume_options();
+      option.set_key("max-loss");
+      option.set_value("5m");
     }
     ASSERT_EQ(give(command).text(), "");
     pass(5s);

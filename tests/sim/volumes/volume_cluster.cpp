@@ -73,6 +73,7 @@ void VolumeCluster::pass(Time time) {
     swarm.pass(1ms);
     while (!world.due.empty() && world.due.begin()->first <= world.now_ns)
       world.due.extract(world.due.begin()).mapped()();
+    if (std::exchange(world.has_shut_down, false)) apply_cuts();
     if (world.now_ns < next_row_ns_) continue;
     next_row_ns_ = world.now_ns + kRowEveryNs;
     if (client_writes) write_rows();

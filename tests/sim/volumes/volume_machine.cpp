@@ -58,7 +58,12 @@ void VolumeMachine::shut_down() {
   const NodeVolumes::Thread thread{[this](std::function<void()> act) { after(0, std::move(act)); },
                                    std::bind_front(&VolumeMachine::after, this), [this] { return world_.now_ns; }};
   last_changes_ = std::make_unique<NodeVolumes>(host.id(), *this, clock_, thread);
-  last_changes_->shut_down([this] { after(0, [this] { power_off(); }); });
+  last_changes_->shut_down([this] {
+    after(0, [this] {
+      power_off();
+      world_.has_shut_down = true;
+    });
+  });
 }
 
 void VolumeMachine::start_daemon() {

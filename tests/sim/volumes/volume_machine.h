@@ -30,6 +30,7 @@ struct VolumeWorld {
   std::map<std::string, VolumeMachine*> machines;  // by node id, which is also the host
   std::uint64_t failing_percent = 0;               // of jobs on disks, and of transfers
   std::uint64_t job_ms_max = 40;
+  bool has_shut_down = false;                           // a machine, since the network was last told
   std::uint64_t whole_sends = 0;                        // without a parent
   std::map<std::string, LocalMoveJob::Kind> held_jobs;  // by plain volume: such a job waits until this is removed
 };

@@ -178,11 +178,10 @@ struct ThreeCopiesWithoutMaxLoss : WithoutMaxLoss {
 };
 
 TEST_F(ThreeCopiesWithoutMaxLoss, AnOwnerThatFreezesSendsItsLastChangesToTheCopyThatItReaches) {
-  for (const std::size_t worker : {3U, 4U}) {  // the first gets a copy, and the second the volume
-    ASSERT_EQ(give(move_to(*this, *machines[worker])).code(), 0U);
-    ASSERT_TRUE(settle());
-  }
-  pass(3s);
+  ASSERT_EQ(give(move_to(*this, *machines[4])).code(), 0U);
+  ASSERT_TRUE(settle());
+  for (const std::size_t manager : {0U, 1U}) set_availability(*machines[manager], NodeSpec::DRAIN);
+  pass(20s);
   ASSERT_NE(volume::find_copy(volume(), machines[3]->host.id()), nullptr);
   for (std::size_t manager = 0; manager < 3; ++manager) cut(*machines[4], *machines[manager]);
   expect_all_rows_elsewhere(*machines[4]);
@@ -197,9 +196,9 @@ TEST_F(VolumeScenario, ALostStandbyFreezesNothing) {
 
 TEST_F(VolumeScenario, AnIdleVolumeAddsNoRecordAndLosesNothing) {
   client_writes = false;
-  pass(10s);
+  pass(70s);  // for the snapshot of the last writes
   const LogIndex before = view().index();
-  pass(60s);
+  pass(130s);
   EXPECT_EQ(view().index(), before);
   VolumeMachine& former = owner();
   const std::int64_t off_ns = world.now_ns;

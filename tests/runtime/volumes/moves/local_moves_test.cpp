@@ -327,6 +327,7 @@ TEST_F(LocalMovesTest, RefusalsNameTheCause) {
   ASSERT_TRUE(from.volumes.create({.name = "nfs", .options = {{"type", "tmpfs"}, {"device", "tmpfs"}}}));
   move.set_volume("nfs");
   EXPECT_THAT(refusal(from, Job::copy), HasSubstr("has mount options"));
+  move.set_volume("db");
   from.start(0, "no-rsync");
   EXPECT_THAT(refusal(from, Job::copy), HasSubstr("on the sending node one"));
 }
