@@ -196,6 +196,23 @@ class RebuildTest(unittest.TestCase):
         self.assertEqual(spare.docker("volume", "ls", "-q"), "rows")
         self.assertEqual(pathlib.Path(spare.data_root, "volumes/rows/_data/t").read_text(), "own\n")
 
+    def test_a_restore_that_becomes_a_drill_isolates_its_tasks_and_those_of_new_nodes(self):
+        (real,) = self.lab.swarm()
+        real.skein("backup", real.home + "/file")
+        spare, worker = self.lab.host().start(), self.lab.host().start()
+        shell_image.load(spare)
+        self.lab.cut(spare)
+        spare.skein("restore", "--advertise-addr", spare.address, real.home + "/file")
+        create(spare, "early", "--constraint", "node.role==manager")
+        self.assertIn("default via", inside(spare, "early", "ip route"))
+        first = spare.docker("ps", "-q")
+        self.lab.mend(spare)
+        wait_until(lambda: spare.docker("ps", "-q") not in ("", first), spare.log, 60)
+        self.assertEqual(inside(spare, "early", "ip route"), "")
+        worker.join(spare)
+        create(spare, "late", "--constraint", "node.role==worker")
+        self.assertEqual(inside(worker, "late", "ip route"), "")
+
     @staticmethod
     def count_packets_of(host):
         """Returns a function for the IPv4 packets that the host has sent to the lab's network since."""
