@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <stop_token>
+#include <utility>
 #include <vector>
 
 #include "events/base/text_encoding.h"
@@ -77,6 +78,7 @@ class ImageResolution {
     image_choice::Plan plan{image_pins::pinned(spec_.task()) == nullptr};
     if (current_) plan = image_choice::plan_update(*command_.mutable_update_service(), *current_);
     if (!may_pin_) return plan.warning;
+    if (!plan.warning.empty() && name_means_pin()) plan.warning.clear();
     if (plan.looks_up) look_up();
     if (ran_one_ && !spec_.task().container().has_pin() && !image_choice::replaces_tasks(current_->spec(), spec_))
       *spec_.mutable_task()->mutable_container()->mutable_pin() = image_pins::adopt(spec_.task(), *ran_one_);
@@ -105,12 +107,23 @@ class ImageResolution {
     return current_ != nullptr;
   }
 
-  void look_up() {
+  std::optional<ExactImage> present_meaning() {
     const std::optional<ExactImage> last =
         current_ ? image_choice::last_meaning(current_->spec(), name_) : std::nullopt;
     std::optional<ExactImage> found = find_own_image(name_, images_, gateway_, last);
     if (found && !restricts_nodes(*found, gateway_)) found->clear_architecture();
-    if (!found) found = find_elsewhere(last);
+    return found ? found : find_elsewhere(last);
+  }
+
+  // After a rollback to another name, the image that stays is usually still the present one.
+  bool name_means_pin() {
+    const std::optional<ExactImage> found = present_meaning();
+    const bool is_certain = std::exchange(warning_, {}).empty();
+    return is_certain && found && image_pins::is_same_image(*found, spec_.task().container().pin().image());
+  }
+
+  void look_up() {
+    const std::optional<ExactImage> found = present_meaning();
     if (!found) return;
     const auto now = std::chrono::system_clock::now().time_since_epoch();
     image_choice::pin_found(spec_, *found, WallTime{std::chrono::nanoseconds{now}.count()},
@@ -119,6 +132,7 @@ class ImageResolution {
 
   std::optional<ExactImage> find_elsewhere(const std::optional<ExactImage>& last) {
     const Result<Image> pulled = images_.find(name_);
+    if (!pulled && pulled.refusal().code == Errc::unimplemented) return last;  // a rehearsal has no images
     // The manager that has the name may be down. In the registry, the name may be a stranger's.
     if (last && last->digest().empty() && (!pulled || digest_in_repository(*pulled, name_).empty()))
       return use_instead(*last, "no manager has an image of that name");
