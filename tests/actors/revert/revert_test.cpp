@@ -102,7 +102,7 @@ TEST_F(RevertOfShop, ServicesThatExchangedRoutesGetThemBackWithTheirPasswords) {
     return spec;
   };
   ok(cluster.put_file(Aggregate::secret, "shop_users", "ann:$6$salt$hash"));
-  ok(cluster.put_service(routed(web, {{"host", "a.test"}, {"passwords", "users"}, {"port", "80"}})));
+  ok(cluster.put_service(routed(web, {{"host", "a.test"}, {"passwords", "users"}, {"port", "90"}})));
   ok(cluster.put_service(routed(db, {{"host", "b.test"}, {"port", "80"}})));
   const std::uint64_t before = cluster.index();
   ok(cluster.put_service(web));
@@ -124,7 +124,8 @@ TEST_F(RevertOfShop, AServiceGetsTheImageThatItRanAlsoInTheTasksThatItGains) {
   ok(cluster.put_service(web));
   EXPECT_EQ(plan_of(revert_to(deployed)).items(0).fields_size(), 1) << "only its replicas; no pin, so no restart";
   const std::string second_image = cluster.name_image("bb:1", '2');
-  executor().exit(containers_of("shop_db").begin()->first, 1);
+  db.mutable_task()->set_force_update(1);
+  ok(cluster.put_service(db));
   cluster.swarm.pass(7s);
   ASSERT_THAT(containers_of("shop_db"), ElementsAre(Pair(testing::_, second_image)));
   cluster.missing_images = {first_image};
