@@ -188,6 +188,7 @@ class SetAsideTest(unittest.TestCase):
         self.addCleanup(lambda: (registry.kill(), registry.wait(), registry.stdout.close()))
         self.assertEqual(registry.stdout.readline(), "listening\n")
         self.node.create("bad", "--restart-delay", "1s", image="127.0.0.1:5056/app:1")
+        self.assertEqual(registry.stdout.readline(), "connected\n")  # the manager asks what the tag means
         for _ in range(2):
             self.assertEqual(registry.stdout.readline(), "connected\n")
             self.node.kill()
@@ -197,7 +198,7 @@ class SetAsideTest(unittest.TestCase):
         self.node.create("good")
         self.node.wait_running("good", 1)
         self.node.docker("service", "update", "-d", "--force", "--no-resolve-image", "bad")
-        self.assertEqual(registry.stdout.readline(), "connected\n")
+        self.assertEqual([registry.stdout.readline() for _ in ("lookup", "pull")], ["connected\n"] * 2)
 
     def test_a_log_that_ends_the_daemon_twice_sets_its_task_and_service_aside(self):
         self.node.swarm()
