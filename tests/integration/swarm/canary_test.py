@@ -157,8 +157,8 @@ class CanaryTest(unittest.TestCase):
 
         def running() -> list[tuple[bool, list[str]]]:
             return sorted((task["ID"] in before, task["Spec"]["ContainerSpec"]["Env"]) for task in node.tasks("web"))
-        wait_until(lambda: running() == [(False, ["VERSION=old"]), (True, ["VERSION=old"])],
-                   lambda: "the slot that waits for its turn keeps the old task: %s" % running())
+        wait_until(lambda: running() == [(True, ["VERSION=old"])] * 2,
+                   lambda: "both slots keep their old tasks: %s" % running())
         self.assertIn("is one after the revert", node.skein("revert", "--yes", "--service", "web"))
         self.wait_for_canary("new tasks get 0%")
         self.assertEqual(self.versions(80), {"old": 40})
