@@ -55,6 +55,7 @@ void Pool::measure_data(const PoolSpace& space) {
 // What snapshots hold is added to `size`. A copy takes whatever its owner has.
 void Pool::keep_size_free(const PoolSpace& space) {
   const std::uint64_t size = size_bytes_;
+  if (space.total_bytes + kNoticedBytes < size) return;  // the disk cannot give the size, so none of it is taken
   const std::uint64_t metadata = std::min(size / 8, kGrowthBytes) + 2 * kNoticedBytes;
   const std::uint64_t in_snapshots = measured_at_bytes_ - std::min(measured_at_bytes_.load(), data_bytes_ + metadata);
   std::uint64_t needed = space.free_bytes < size / 2 ? size + in_snapshots : size;

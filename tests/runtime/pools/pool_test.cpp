@@ -186,6 +186,13 @@ TEST_F(PoolTest, SnapshotsDoNotTakeTheSpaceOfTheSize) {
   EXPECT_LT(pool->contents(true)->pool_bytes, (256U + 5 * 90) * kMiB);
 }
 
+TEST_F(PoolTest, ASizeThatTheDiskCannotGiveTakesNothing) {
+  const auto pool = active("a");
+  pool->set_size(kMiB * kMiB * kMiB / 1024);
+  pool->keep_space_free();
+  EXPECT_EQ(pool->contents(true)->pool_bytes, 256U * kMiB);
+}
+
 TEST_F(PoolTest, OffersTheSpareDiskOnlyWhileItIsUsed) {
   const auto pool = active("a", 0);
   const std::string image = folder_ + "/d.b.a.img";
