@@ -172,7 +172,7 @@ class ContainerFolder {
 
 std::string start_subject(const AssignedTask& task, const std::string& container_id) {
   if (task.service_id().empty()) return container_subject(container_id);
-  return fmt::format("service {} {:x}", task.service_id(), std::hash<std::string>{}(task.spec().SerializeAsString()));
+  return fmt::format("service {} {:x}", task.service_id(), hash_of_version(task));
 }
 
 Result<StoredContainers> read_stored_containers(const std::string& data_root, Attempts& attempts) {

@@ -24,6 +24,15 @@ const std::string& name_of_image(const ContainerSpec& spec) {
 }
 
 // The credentials of a service are for the repository that its spec names, so a digest of another one does not count.
+std::size_t hash_of_version(const AssignedTask& task) {
+  TaskSpec spec = task.spec();
+  if (spec.container().pin().adopted()) {
+    spec.mutable_container()->set_image(name_of_image(task.spec().container()));
+    spec.mutable_container()->clear_pin();
+  }
+  return std::hash<std::string>{}(spec.SerializeAsString());
+}
+
 std::string digest_in_repository(const Image& image, const std::string& name) {
   const auto found =
       std::ranges::find_if(image.digests, [&](const std::string& digest) { return is_same_repository(digest, name); });

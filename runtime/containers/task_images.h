@@ -1,5 +1,6 @@
 // The images of tasks: pulling one that may be pinned, and saying which one a container has. Threads: any; pulls block.
 #pragma once
+#include <cstddef>
 #include <stop_token>
 #include <string>
 
@@ -20,6 +21,8 @@ bool may_have_moved(const ContainerSpec& spec, const Image& stored);
 Result<Image> find_task_image(const ContainerSpec& spec, const ImageStore& images);
 bool is_adopted_from_other_architecture(const ContainerSpec& spec);  // the name applies then
 const std::string& name_of_image(const ContainerSpec& spec);         // as the service has it
+// Equal for the first task of a version, and for the later ones, which have adopted its image.
+std::size_t hash_of_version(const AssignedTask& task);
 
 std::string digest_in_repository(const Image& image, const std::string& name);  // empty: it has none there
 ExactImage exact_image(const Image& image, const std::string& name);

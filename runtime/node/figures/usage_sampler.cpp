@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "events/domain/usage_steps.h"
+#include "runtime/containers/task_images.h"
 
 namespace skein {
 namespace {
@@ -111,7 +112,7 @@ void UsageSampler::note_start(const AssignedTask& task) {
   ServiceRuns& service = services_[task.service_id()];
   service.tally.name = task.service_name();
   service.seen_ns = clock_.steady_ns();
-  const std::size_t spec_hash = std::hash<std::string>{}(task.spec().SerializeAsString());
+  const std::size_t spec_hash = hash_of_version(task);
   const auto [slot, is_first] = service.slots.try_emplace(task.slot());
   const bool restarts = !is_first && slot->second.spec_hash == spec_hash && task.desired() != TASK_COMPLETE;
   slot->second = {spec_hash, restarts ? slot->second.restarts + 1 : 0};
