@@ -111,10 +111,10 @@ std::shared_ptr<void> PlainVolumeBackups::pause_writers(const std::string& volum
 }
 
 Result<std::string> PlainVolumeBackups::store(BackupOrder order, BackupSite site) const {
-  const Result<std::string> folder = folder_to_store(order);
+  Result<std::string> folder = folder_to_store(order);
   if (!folder || folder->empty()) return folder;
   const std::shared_ptr<void> cleanup{nullptr, [this](void*) { discard_copy(); }};
-  const Result<std::string> rsync = check_can_copy(*folder);
+  Result<std::string> rsync = check_can_copy(*folder);
   const auto has_changed = [&, since = ChangeMark::now()] {
     return has_changed_since(*folder + "/_data", since, rsync ? kQuietTime : kQuietTimeWithoutCopy, options_.gate);
   };

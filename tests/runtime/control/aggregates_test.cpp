@@ -78,6 +78,7 @@ TEST(Aggregates, AccessRulesFindTheLabelsOfEveryCommand) {
   for (const FieldDescriptor* body : bodies_of(Command::descriptor())) {
     const AggregateRow& row = row_of(aggregate_of(with_body<Command>(body)));
     if (!row.has_table()) continue;
+    if (body->number() == Command::kRestorePlainVolume) continue;  // by its owners, in access_subject.cpp
     const FieldDescriptor* spec = body->message_type()->FindFieldByName("spec");
     const FieldDescriptor* id = body->message_type()->FindFieldByName(std::string{row.name} + "_id");
     const bool creates = body->name().starts_with("create_");
