@@ -324,7 +324,8 @@ void VolumeMachine::probe(std::string other, std::int64_t timeout_ns, std::funct
 Result<PoolContents> VolumeMachine::receive(const VolumeMachine& from, const PoolName& name,
                                             const SnapshotOffered& offer) {
   const auto sent = from.pools.find(name.id);
-  if (!connects(from) || !from.host.up() || sent == from.pools.end()) return kNoConnection;
+  const bool is_sending = from.host.up() || from.last_changes_ != nullptr;
+  if (!connects(from) || !is_sending || sent == from.pools.end()) return kNoConnection;
   const Snapshot* const snapshot = sent->second.find(offer.snapshot().name());
   if (snapshot == nullptr) return Refusal{Errc::not_found, "the sender lacks the snapshot"};
   Pool& pool = pools.try_emplace(name.id, Pool{name}).first->second;
