@@ -165,7 +165,7 @@ TEST_F(WithoutMaxLoss, AShutdownFailsOverWithEveryRow) {
 TEST_F(WithoutMaxLoss, AnOwnerThatReturnsFromAShutdownEndsTheSealBeforeItWrites) {
   VolumeMachine& former = owner();
   former.shut_down();
-  pass(3s);
+  ASSERT_TRUE(pass_until([&] { return !former.is_on; }, 3s));  // a sealed copy takes over within seconds
   start(former);
   ASSERT_TRUE(pass_until([&] { return writer("data") == &former; }, 30s));
   pass(200ms);
