@@ -47,6 +47,7 @@ struct LeaderSeed {
   std::vector<RememberedCommand> commands;
   std::vector<std::string> removed_nodes;
   std::vector<AccessToken> access_tokens;
+  Erasures erasures;
   std::vector<Problem> problems;
   std::vector<ServiceImages> service_images;
   std::uint32_t log_level = 0;

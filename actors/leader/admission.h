@@ -32,7 +32,9 @@ class Admission {
 
   const ClusterPtr& cluster() const { return cluster_; }  // null: there is none yet
   const std::vector<AccessToken>& access_tokens() const { return access_tokens_; }
-  bool follow_tokens(const Event& event);  // true: it has changed them
+  const Erasures& erasures() const { return erasures_; }
+  bool follow_tokens(const Event& event);      // true: it has changed them
+  bool follow_erasures(const Record& record);  // true: the nodes have another OutputErasure to carry out
   void follow_log_level(const Event& event);
   std::uint32_t log_level() const { return log_level_; }
   // Refused: the node's release cannot read the log, so its daemon would end if it became a manager.
@@ -106,6 +108,7 @@ class Admission {
 
   ClusterPtr cluster_;
   std::vector<AccessToken> access_tokens_;
+  Erasures erasures_;
   std::uint32_t log_level_;
   std::shared_ptr<const NodeTable> nodes_;
   std::size_t node_count_ = 0;

@@ -88,6 +88,8 @@ class CrunExecutor final : public Executor {
   void cancel_prepares();
   // Calls cancel_prepares(), stops the pulls of tasks, and removes their containers and kept output. Blocks.
   void remove_tasks();
+  // Deletes what the tasks have written, also running ones, and the containers of those that are removed. Blocks.
+  Result<void> erase_output(const OutputErasure& order);
   // The daemon ends: stops the pulls of tasks and the sending of logs, and leaves both to the next daemon.
   void suspend();
   // As stop(), for a node that shuts down. A task is marked (ContainerInfo::was_shut_down). A container that is frozen
