@@ -19,6 +19,17 @@ Refusal no_order_for(const std::string& name) {
   return {Errc::not_found, "this node has neither volume " + name + " nor a copy of it"};
 }
 
+std::optional<BackupOrder> fetch_for(const ClusterVolume& volume, const VolumeOrders& orders) {
+  const std::string& backup = volume.opening().source().backup();
+  if (backup.empty() || (orders.repository().empty() && !orders.has_repository_manager())) return std::nullopt;
+  BackupOrder fetch;
+  fetch.set_kind(BackupOrder::FETCH);
+  fetch.set_snapshot(backup);
+  *fetch.mutable_environment() = orders.repository();
+  if (orders.has_repository_manager()) *fetch.mutable_manager() = orders.repository_manager();
+  return fetch;
+}
+
 }  // namespace
 
 // ---- requests ------------------------------------------------------------------------------------------------------
@@ -66,6 +77,18 @@ class NodeVolumes::Authority final : public VolumeAuthority {
       if (found != all->moves_.end() && found->second.mover.receives_from(caller))
         return answer(found->second.mover.move());
       answer(Refusal{Errc::forbidden, "this node has no order to receive the volume from the sender"});
+    });
+  }
+
+  void may_relay(std::string caller, TransferPart first, Answer<BackupOrder> answer) override {
+    post_([all = volumes_, caller = std::move(caller), first = std::move(first), answer = std::move(answer)] {
+      const auto found = std::ranges::find_if(all->relayed_, [&](const BackupOrder& order) {
+        if (order.worker() != caller) return false;
+        return order.kind() == BackupOrder::FETCH ? order.snapshot() == first.fetch_backup()
+                                                  : order.key() == first.store_backup();
+      });
+      if (found != all->relayed_.end()) return answer(*found);
+      answer(Refusal{Errc::unavailable, "this manager has no order to use the repository for the caller"});
     });
   }
 
@@ -146,10 +169,7 @@ void NodeVolumes::set_orders(const VolumeOrders& orders) {
   std::set<std::string> ordered;
   for (const VolumeOrder& order : orders.volumes()) {
     const ClusterVolume& volume = order.volume();
-    std::vector<std::string> repository;
-    if (!volume.opening().source().backup().empty())
-      repository.assign(orders.repository().begin(), orders.repository().end());
-    kept_for({volume.id(), volume.spec().name()}).keeper.set_order(order, std::move(repository), thread_.now_ns());
+    kept_for({volume.id(), volume.spec().name()}).keeper.set_order(order, fetch_for(volume, orders), thread_.now_ns());
     ordered.insert(volume.id());
   }
   for (auto& [id, kept] : volumes_) {
@@ -325,8 +345,12 @@ void NodeVolumes::step_move(std::uint64_t index) {
 void NodeVolumes::set_backups(const VolumeOrders& orders) {
   std::map<std::string, BackupJob> before = std::exchange(backups_, {});
   for (const BackupOrder& order : orders.backups()) {
-    if (backups_.insert(before.extract(order.key())).inserted || backups_.contains(order.key())) continue;
-    const std::uint64_t serial = backups_[order.key()].serial = ++serials_;
+    const auto known = backups_.insert(before.extract(order.key())).position;
+    // A job that still waits for the former leader begins again.
+    if (known != backups_.end() && (known->second.report || known->second.manager == order.manager().node_id()))
+      continue;
+    const std::uint64_t serial = ++serials_;
+    backups_[order.key()] = {serial, order.manager().node_id()};
     store_.run(order, [this, post = thread_.post, key = order.key(), serial](Result<std::string> result) {
       post([this, key, serial, result = std::move(result)] {
         const auto found = backups_.find(key);
@@ -339,6 +363,8 @@ void NodeVolumes::set_backups(const VolumeOrders& orders) {
     });
   }
   if (!before.empty()) report_soon();
+  relayed_.assign(orders.relayed().begin(), orders.relayed().end());
+  set_port_user("relay", !relayed_.empty());
 }
 
 // ---- the port ------------------------------------------------------------------------------------------------------

@@ -56,6 +56,7 @@ class NodeVolumes {
   };
   struct BackupJob {
     std::uint64_t serial = 0;
+    std::string manager = {};                 // that runs restic for it
     std::optional<BackupReport> report = {};  // when it has ended
   };
 
@@ -83,10 +84,11 @@ class NodeVolumes {
   std::map<std::string, Kept> volumes_;  // by id
   std::map<std::uint64_t, Moved> moves_;
   std::map<std::string, BackupJob> backups_;
+  std::vector<BackupOrder> relayed_;
   std::uint64_t serials_ = 0;
   bool has_orders_ = false;
 
-  std::set<std::string> port_users_;  // ids of volumes, and indexes of moves
+  std::set<std::string> port_users_;  // ids of volumes, indexes of moves, and "relay"
   bool listens_ = false, is_port_busy_ = false;
   plan::JobRetry port_retry_;
 

@@ -47,12 +47,12 @@ struct PoolJob {
   PoolName pool;
   std::uint64_t epoch = 0;
   VolumeSource source = {};
-  bool keeps_live = false;                   // activate: the writable data of an earlier epoch gets this one
-  std::vector<std::string> repository = {};  // for source.backup; secret
-  HeldSnapshot snapshot = {};                // its name and number
-  bool only_if_changed = false;              // snapshot: not if the newest one has this epoch and the same content
-  bool needs_unused = false;                 // snapshot: refused (conflict), with the users' names, if it is mounted
-  bool is_dated_by_data = false;             // retire: at_ns of the snapshot is the time of the last change of a file
+  bool keeps_live = false;        // activate: the writable data of an earlier epoch gets this one
+  BackupOrder fetch = {};         // for source.backup; secret
+  HeldSnapshot snapshot = {};     // its name and number
+  bool only_if_changed = false;   // snapshot: not if the newest one has this epoch and the same content
+  bool needs_unused = false;      // snapshot: refused (conflict), with the users' names, if it is mounted
+  bool is_dated_by_data = false;  // retire: at_ns of the snapshot is the time of the last change of a file
   std::vector<std::string> names = {};
   std::string node_id = {};      // activate: this node's
   std::uint64_t home_index = 0;  // activate: as in VolumeOrder. Refused: the node lacks the data of that plain volume
@@ -93,6 +93,8 @@ class VolumeAuthority {
   virtual void may_receive(std::string caller, SnapshotOffered offer, Answer<PoolName> answer) = 0;
   virtual void received(SnapshotOffered offer, Result<PoolContents> contents) = 0;
   virtual void may_receive_local(std::string caller, std::uint64_t move_index, Answer<VolumeMove> answer) = 0;
+  // One of VolumeOrders.relayed. unavailable: this node has none for that caller and transfer.
+  virtual void may_relay(std::string caller, TransferPart first, Answer<BackupOrder> answer) = 0;
   // not_found: the node has no order for a volume of this name.
   virtual void find(std::string name, Answer<ClusterVolume> answer) = 0;
   virtual void list(Answer<std::vector<ClusterVolume>> answer) = 0;

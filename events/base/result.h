@@ -84,4 +84,9 @@ class [[nodiscard]] Result<void> {
   bool ok_ = true;
 };
 
+template <class Value>
+Result<void> without_value(const Result<Value>& result) {
+  return result ? Result<void>{} : result.refusal();
+}
+
 }  // namespace skein

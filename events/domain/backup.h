@@ -50,7 +50,5 @@ Result<Repository> parse_repository(std::string_view text);
 // False for all that could make restic run a program.
 bool is_allowed_variable(std::string_view name);
 bool is_snapshot_id(std::string_view text);  // restic's: 8 to 64 hexadecimal digits
-// The password that nodes get. The user's password cannot be derived from it, nor guessed without the salt.
-std::string node_password(const Payload& secret);
 
 }  // namespace skein::backup

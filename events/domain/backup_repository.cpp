@@ -1,12 +1,10 @@
 // The secret that names the repository for backups (backup.h).
-#include <openssl/evp.h>
 #include <algorithm>
 #include <array>
 #include <map>
 #include <utility>
 
 #include "events/base/ascii.h"
-#include "events/base/check.h"
 #include "events/base/text_encoding.h"
 #include "events/base/text_file.h"
 #include "events/domain/backup.h"
@@ -123,15 +121,6 @@ bool is_allowed_variable(std::string_view name) {
 bool is_snapshot_id(std::string_view text) {
   return text.size() >= 8 && text.size() <= 64 &&
          std::ranges::all_of(text, [](char c) { return is_digit(c) || (c >= 'a' && c <= 'f'); });
-}
-
-std::string node_password(const Payload& secret) {
-  const std::string input = "skein backup: password of nodes\n" + secret.salt() + secret.data();
-  std::string digest(32, '\0');
-  const int done = EVP_Digest(input.data(), input.size(), reinterpret_cast<unsigned char*>(digest.data()), nullptr,
-                              EVP_sha256(), nullptr);
-  CHECK(done == 1, "cannot compute SHA-256");
-  return hex(digest);
 }
 
 }  // namespace skein::backup

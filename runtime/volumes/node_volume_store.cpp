@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <set>
 #include <utility>
 
 #include "events/base/files.h"
@@ -13,8 +14,10 @@
 #include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/system/host_address.h"
 #include "runtime/system/published.h"
+#include "runtime/system/watcher.h"
 #include "runtime/volumes/ask_authority.h"
 #include "runtime/volumes/backup/backup_jobs.h"
+#include "runtime/volumes/backup/backup_relay.h"
 #include "runtime/volumes/backup/plain_volumes.h"
 #include "runtime/volumes/cluster_volume_source.h"
 #include "runtime/volumes/local/local_moves.h"
@@ -71,7 +74,11 @@ class DiskVolumeStore final : public NodeVolumeStore {
   std::shared_ptr<VolumeAuthority> authority() const { return *authority_.get(); }
   std::string note_path(const std::string& id) const { return notes_ + "/" + id + kNoteSuffix; }
   Result<void> write_note(const VolumeNote& note) const;
+  BackupSite backup_site() {
+    return {backup_scratch_, {}, options_.write_manager_backup, {}, options_.is_drill(), &peers_};
+  }
   Result<void> open_port();
+  Result<void> relay(VolumeAuthority& actor, const IncomingTransfer& transfer);
   Result<void> take_transfer(const IncomingTransfer& transfer);
   std::vector<LocalMoves::User> users_of_plain(const std::string& volume) const;
 
@@ -81,14 +88,16 @@ class DiskVolumeStore final : public NodeVolumeStore {
   const std::shared_ptr<Gate> gate_ = std::make_shared<Gate>();
   Published<std::shared_ptr<VolumeAuthority>> authority_{nullptr};
   VolumeUsers users_{options_.executor.directory(), options_.executor.live(), volumes(), *gate_};
-  PoolSet pools_{{pools::folder_in(options_.data_root), backup_scratch_, volumes(), users_, *gate_}};
   VolumePeerClient peers_{options_.credentials};
+  PoolSet pools_{
+      {pools::folder_in(options_.data_root), {backup_scratch_, {}, {}, {}, false, &peers_}, volumes(), users_, *gate_}};
   LocalMoves moves_{{options_.data_root + "/volumes", volumes(), peers_,
                      [this](const std::string& volume) { return users_of_plain(volume); }}};
   const PlainVolumeBackups plain_{{options_.data_root + "/volumes", backup_scratch_, options_.node_id, volumes(),
                                    users_, options_.executor.live(), *gate_}};
   NodeHoldings holdings_{volumes(), options_.node_id};
   std::unique_ptr<VolumePeerServer> server_;  // used by jobs of port_ only
+  std::set<std::string> relaying_;            // keys of orders; the event loop owns it
   WorkPool port_{1}, notes_writer_{1}, plain_storer_{1}, plain_fetcher_{1};
   WorkPool streams_{8, WorkPool::Stalls::replaced};
   WorkPool leases_{kLeaseCallsMax, WorkPool::Stalls::kept, {std::chrono::seconds{5}, kLeaseStackBytes}};
@@ -188,11 +197,11 @@ void DiskVolumeStore::run(BackupOrder job, Done<std::string> done) {
   const BackupOrder::Kind kind = job.kind();
   WorkPool& pool = kind == BackupOrder::PLAIN ? plain_storer_ : kind == BackupOrder::FETCH ? plain_fetcher_ : streams_;
   answer(pool, std::move(done), [this, job = std::move(job)]() -> Result<std::string> {
+    BackupSite site = backup_site();
     if (job.kind() == BackupOrder::FETCH) {
-      const Result<void> fetched = plain_.fetch(job);
+      const Result<void> fetched = plain_.fetch(job, site);
       return fetched ? Result<std::string>{std::string{}} : fetched.refusal();
     }
-    BackupSite site{backup_scratch_, {}, options_.write_manager_backup, {}, options_.is_drill()};
     if (job.kind() == BackupOrder::PLAIN) return plain_.store(job, std::move(site));
     if (job.kind() == BackupOrder::CLUSTER && options_.images) site.images = options_.images(*gate_);
     if (job.kind() == BackupOrder::VOLUME) {
@@ -272,9 +281,23 @@ Result<void> DiskVolumeStore::open_port() {
   return {};
 }
 
+// One call at a time for an order, so that a worker cannot fill this node with processes of restic.
+Result<void> DiskVolumeStore::relay(VolumeAuthority& actor, const IncomingTransfer& transfer) {
+  const Result<BackupOrder> order = ask_authority<BackupOrder>(
+      *gate_, [&](auto reply) { actor.may_relay(transfer.caller, transfer.first, std::move(reply)); });
+  if (!order) return order.refusal();
+  bool is_first = false;
+  Watcher::call([&] { is_first = relaying_.insert(order->key()).second; });
+  if (!is_first) return Refusal{Errc::unavailable, "an earlier call for this backup has not ended"};
+  const Result<void> done = caught([&] { return relay_backup(*order, transfer, backup_site(), *gate_); });
+  Watcher::call([&] { relaying_.erase(order->key()); });
+  return done;
+}
+
 Result<void> DiskVolumeStore::take_transfer(const IncomingTransfer& transfer) {
   const std::shared_ptr<VolumeAuthority> actor = authority();
   if (!actor) return Refusal{Errc::unavailable, "this node's part in the swarm is stopping"};
+  if (transfer.first.has_store_backup() || transfer.first.has_fetch_backup()) return relay(*actor, transfer);
   if (!transfer.first.has_snapshot()) {
     const Result<VolumeMove> move = ask_authority<VolumeMove>(*gate_, [&](auto reply) {
       const std::uint64_t index = std::max(transfer.first.local_move(), transfer.first.sparse_files());

@@ -18,6 +18,9 @@ namespace {
 
 constexpr std::size_t kShortBackupIdBytes = 8;
 
+// A node could guess a short id, and so be given the backup of another volume at a restore.
+bool is_whole_backup_id(const std::string& id) { return id.size() == 64 && backup::is_snapshot_id(id); }
+
 // The snapshot that was requested for this run; nullptr: none.
 const VolumeSnapshot* snapshot_of_backup_run(const ClusterVolume& state, std::uint64_t run) {
   for (const VolumeSnapshot& snapshot : state.snapshots())
@@ -54,7 +57,7 @@ std::string address_mark(const backup::Repository& repository) {
 
 class BackupPlanner::Pass {
  public:
-  Pass(BackupPlanner& planner, const BackupInput& input) : planner_{planner}, run_{planner.run_}, in_{input} {}
+  Pass(BackupPlanner& planner, const BackupInput& input) : run_{planner.run_}, in_{input} {}
 
   BackupPlan make() {
     if (const std::uint64_t index = in_.cluster.backup().run(); index != run_.index) {
@@ -102,7 +105,7 @@ class BackupPlanner::Pass {
 
   // Changes with the secret. Workers do not know it, so they cannot report on the orders of the leader's node.
   std::string secret_mark() const { return hex(in_.secret->digest().substr(0, 16)); }
-  std::vector<std::string> node_environment() { return repository()->environment(backup::node_password(*in_.secret)); }
+  std::vector<std::string> environment() { return repository()->environment(repository()->password); }
 
   const BackupReport* report_of(const std::string& key) const {
     const auto found = in_.reports.find(key);
@@ -117,9 +120,9 @@ class BackupPlanner::Pass {
     order.set_keep_ns(keep_ns);
     order.set_has_existed(kind == BackupOrder::BEGIN &&
                           in_.cluster.backup().opened_with() == address_mark(*repository()));
-    for (const std::string& line : repository()->environment(repository()->password)) order.add_environment(line);
-    order.set_node_password(backup::node_password(*in_.secret));
+    for (const std::string& line : environment()) order.add_environment(line);
     if (kind == BackupOrder::CLUSTER) {
+      order.set_secret_mark(secret_mark());
       order.set_at_ns(run_.volumes_done_ns);
       add_needed_backups(order);
     }
@@ -145,32 +148,11 @@ class BackupPlanner::Pass {
   }
 
   void open_repository() {
-    Opening& opening = planner_.opening_;
-    const bool is_needed = is_restoring();
-    if (!is_needed || !repository()) {
-      opening = Opening{};
-      if (is_needed) out_.repository_problem = repository().refusal().text;
-      return;
-    }
-    if (opening.secret != secret_mark()) {
-      opening = Opening{};
-      opening.secret = secret_mark();
-    }
-    opening.failed_at_ns = std::min(opening.failed_at_ns, in_.now.ns);
-    if (!opening.is_open && opening.key.empty() &&
-        (opening.problem.empty() || has_come(opening.failed_at_ns + kRetryOpenNs)))
-      opening.key =
-          "open/" + opening.secret + "/" + std::to_string(in_.now.ns) + "/" + std::to_string(++planner_.openings_);
-    const BackupReport* report = opening.key.empty() ? nullptr : order_on_leader(BackupOrder::OPEN, opening.key);
-    if (report != nullptr) {
-      opening.key.clear();
-      opening.problem = backup::shortened(report->error());
-      opening.is_open = opening.problem.empty();
-      opening.failed_at_ns = in_.now.ns;
-      if (!opening.is_open) has_come(in_.now.ns + kRetryOpenNs);
-    }
-    out_.repository_problem = opening.problem;
-    if (opening.is_open) out_.repository = node_environment();
+    if (!is_restoring()) return;
+    if (repository())
+      out_.repository = environment();
+    else
+      out_.repository_problem = repository().refusal().text;
   }
 
   void begin_when_due() {
@@ -302,7 +284,7 @@ class BackupPlanner::Pass {
     order.set_home_index(volume_homes::index_on_node(in_.cluster, home.volume(), home.node_id()));
     order.set_may_be_absent(!each.is_mounted);
     order.set_at_ns(run_.ordered_at_ns.try_emplace(key, in_.now.ns).first->second);
-    for (const std::string& line : node_environment()) order.add_environment(line);
+    for (const std::string& line : environment()) order.add_environment(line);
     const std::int64_t at_ns = order.at_ns();
     out_.orders.emplace(home.node_id(), std::move(order));
     const BackupReport* report = report_of(key);
@@ -313,7 +295,7 @@ class BackupPlanner::Pass {
       end_plain(home).set_failure(backup::shortened(report->error()));
     } else if (report->id().empty() && !each.is_mounted) {
       run_.skipped.insert(key);
-    } else if (!backup::is_snapshot_id(report->id())) {
+    } else if (!is_whole_backup_id(report->id())) {
       end_plain(home).set_failure("its node has reported no id of a backup");
     } else {
       VolumeBackup& ended = end_plain(home);
@@ -397,14 +379,14 @@ class BackupPlanner::Pass {
     order.set_volume(state.spec().name());
     order.set_snapshot(volume::snapshot_name(snapshot));
     order.set_at_ns(snapshot.asked_at_ns());
-    for (const std::string& line : node_environment()) order.add_environment(line);
+    for (const std::string& line : environment()) order.add_environment(line);
     out_.orders.emplace(snapshot.node_id(), std::move(order));
   }
 
   void take_report(const BackupVolume& each, const VolumeSnapshot& snapshot, const BackupReport& report) {
     const ClusterVolume& state = *each.state;
     if (!report.error().empty()) return fail(state, report.error());
-    if (!backup::is_snapshot_id(report.id())) return fail(state, "its node has reported no id of a backup");
+    if (!is_whole_backup_id(report.id())) return fail(state, "its node has reported no id of a backup");
     VolumeBackup& ended = *add_event(state).mutable_volume_backup_ended()->mutable_backup();
     ended.set_run(run_.index);
     ended.set_id(report.id());
@@ -445,7 +427,6 @@ class BackupPlanner::Pass {
     return out_.volume_events[state.id()].emplace_back(event_for(state.id()));
   }
 
-  BackupPlanner& planner_;
   Run& run_;
   const BackupInput& in_;
   BackupPlan out_;

@@ -45,8 +45,8 @@ struct BackupPlan {
   std::vector<Event> cluster_events;
   std::map<std::string, std::vector<Event>> volume_events;  // by id; one record each, decided on the given revision
   std::multimap<std::string, BackupOrder> orders;           // by node; all that stand
-  std::vector<std::string> repository;                      // the nodes' environment, once it opens the repository
-  std::string repository_problem;                           // why it does not, while a volume waits for it
+  std::vector<std::string> repository;                      // restic's environment, while a volume is restored
+  std::string repository_problem;                           // why there is none
   std::int64_t look_again_at_ns = 0;                        // 0: only after a change
 };
 
@@ -54,7 +54,6 @@ class BackupPlanner {
  public:
   static constexpr int kVolumesAtOnce = 4;
   static constexpr std::int64_t kRetryRunNs = 900 * kSecondNs;  // after a failure, unless backup.every is shorter
-  static constexpr std::int64_t kRetryOpenNs = 10 * kSecondNs;  // after OPEN has failed
   // How long a run waits for one volume.
   static constexpr std::int64_t kOwnerDownNs = 15 * kSecondNs;  // a new leader has yet to hear from its nodes
   static constexpr std::int64_t kSnapshotNs = 300 * kSecondNs;  // also for an opening, or the end of a move
@@ -86,16 +85,7 @@ class BackupPlanner {
     std::map<std::string, std::int64_t> ordered_at_ns;  // by the key of an order PLAIN
     std::map<std::string, Wait> waits;
   };
-  struct Opening {
-    std::string secret;
-    std::string key;  // of the order OPEN; empty: none stands
-    bool is_open = false;
-    std::int64_t failed_at_ns = 0;
-    std::string problem;
-  };
   Run run_;
-  Opening opening_;
-  std::uint64_t openings_ = 0;  // orders OPEN so far
 };
 
 }  // namespace skein::plan

@@ -104,10 +104,48 @@ void VolumeDirector::plan_backups(std::int64_t now_ns, VolumePlan& plan) {
   for (auto& [id, events] : backup_plan_.volume_events) propose(names_.at(id), {std::move(events), run}, plan);
 }
 
+// Also those of nodes that have not reported yet, which do not call before they have their own order.
+std::vector<BackupOrder> VolumeDirector::backups_of_workers() const {
+  std::vector<BackupOrder> relayed;
+  for (const auto& [node_id, order] : backup_plan_.orders)
+    if (!facts_.is_manager(node_id) && node_id != leader_node_) relayed.emplace_back(order).set_worker(node_id);
+  if (backup_plan_.repository.empty()) return relayed;
+  for (const auto& [name, volume] : facts_.volumes) {
+    const std::string& backup = volume->opening().source().backup();
+    if (backup.empty() || volume->owner().empty() || facts_.is_manager(volume->owner())) continue;
+    BackupOrder& fetch = relayed.emplace_back();
+    fetch.set_key("open/" + volume->id());
+    fetch.set_kind(BackupOrder::FETCH);
+    fetch.set_snapshot(backup);
+    fetch.mutable_environment()->Assign(backup_plan_.repository.begin(), backup_plan_.repository.end());
+    fetch.set_worker(volume->owner());
+  }
+  return relayed;
+}
+
+// Only managers get the repository's secret. The leader's node runs restic for workers.
+void VolumeDirector::restrict_repository(const std::string& node_id, VolumeOrders& orders) const {
+  if (node_id == leader_node_) {
+    for (BackupOrder& order : backups_of_workers()) *orders.add_relayed() = std::move(order);
+    return;
+  }
+  if (facts_.is_manager(node_id)) return;
+  VolumeAddress manager;
+  manager.set_node_id(leader_node_);
+  manager.set_host(facts_.host_of(leader_node_));
+  if (!orders.repository().empty()) *orders.mutable_repository_manager() = manager;
+  orders.clear_repository();
+  for (BackupOrder& order : *orders.mutable_backups()) {
+    order.clear_environment();
+    *order.mutable_manager() = manager;
+  }
+}
+
 void VolumeDirector::gather_orders(VolumePlan& plan) {
   std::set<std::string> with_others;
   for (const VolumeMove& move : facts_.cluster->local_moves()) with_others.insert({move.from(), move.to()});
   for (const auto& [node_id, order] : backup_plan_.orders) with_others.insert(node_id);
+  if (!backup_plan_.orders.empty() || !backup_plan_.repository.empty()) with_others.insert(leader_node_);
   resend_.insert(with_others.begin(), with_others.end());
   resend_.merge(std::exchange(with_other_orders_, std::move(with_others)));
   for (const std::string& node_id : std::exchange(resend_, {})) {
@@ -123,6 +161,7 @@ void VolumeDirector::gather_orders(VolumePlan& plan) {
     for (const VolumeMove& move : facts_.cluster->local_moves())
       if (move.from() == node_id || move.to() == node_id) *orders.add_local_moves() = order_for(facts_, move);
     for (auto [at, end] = backup_plan_.orders.equal_range(node_id); at != end; ++at) *orders.add_backups() = at->second;
+    restrict_repository(node_id, orders);
     std::string bytes = orders.SerializeAsString();
     const auto [sent, is_first] = sent_.try_emplace(node_id);
     const bool is_needed = is_first ? !bytes.empty() || !node->second.volumes.empty() ||

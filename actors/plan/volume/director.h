@@ -79,6 +79,8 @@ class VolumeDirector {
   void plan_backups(std::int64_t now_ns, VolumePlan& plan);
   void propose(const std::string& name, VolumeDecision decision, VolumePlan& plan);
   void set_orders(const std::string& name, const std::map<std::string, VolumeOrder>& orders);
+  std::vector<BackupOrder> backups_of_workers() const;
+  void restrict_repository(const std::string& node_id, VolumeOrders& orders) const;
   void gather_orders(VolumePlan& plan);
 
   VolumeFacts facts_;

@@ -113,6 +113,16 @@ bool VolumeFacts::keeps_volumes(const std::string& node_id) const {
   return node == nodes.end() || node->second.keeps;
 }
 
+bool VolumeFacts::is_manager(const std::string& node_id) const {
+  const Node* node = placer.node(node_id);
+  return node != nullptr && node->role() == MANAGER;
+}
+
+std::string VolumeFacts::host_of(const std::string& node_id) const {
+  const Node* node = placer.node(node_id);
+  return node == nullptr ? "" : node->status().addr();
+}
+
 bool VolumeFacts::is_ready(const std::string& node_id) const {
   const Node* node = placer.node(node_id);
   return node != nullptr && node->status().state() == NodeStatus::READY;

@@ -122,6 +122,8 @@ struct VolumeFacts {
   const MoveReport* local_report(const std::string& node_id, const VolumeMove& move) const;
   const VolumeMemory& remembered(const std::string& name) const;
 
+  bool is_manager(const std::string& node_id) const;
+  std::string host_of(const std::string& node_id) const;  // empty: it was removed
   bool is_ready(const std::string& node_id) const;
   bool keeps_volumes(const std::string& node_id) const;  // false: its session has shown that it runs release 0.2
   bool is_lost(const std::string& node_id) const;        // down or removed

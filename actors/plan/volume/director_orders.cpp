@@ -9,11 +9,6 @@
 namespace skein::plan {
 namespace {
 
-std::string host_of_node(const VolumeFacts& facts, const std::string& node_id) {
-  const Node* node = facts.placer.node(node_id);
-  return node == nullptr ? "" : node->status().addr();
-}
-
 // Never with writable data, or of an epoch that the log does not know: a restored log may have forgotten them. And only
 // while the holders have the data and the protected snapshots.
 bool is_surplus_pool(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeReport& report) {
@@ -112,7 +107,7 @@ std::map<std::string, VolumeOrder> orders_for(const VolumeFacts& facts, const Cl
     if (facts.placer.node(node_id) == nullptr) continue;  // this tells the others that it was removed
     VolumeAddress& address = *order.add_addresses();
     address.set_node_id(node_id);
-    address.set_host(host_of_node(facts, node_id));
+    address.set_host(facts.host_of(node_id));
   }
   order.set_idle(volume.move().phase() == VolumeMove::STOPPING && is_unused(facts, volume));
   const VolumeReport* stopped = facts.report(former, volume);
@@ -135,7 +130,7 @@ LocalMoveOrder order_for(const VolumeFacts& facts, const VolumeMove& move) {
   LocalMoveOrder order;
   *order.mutable_move() = move;
   order.set_home_index(volume_homes::index_on_node(*facts.cluster, move.volume(), move.from()));
-  order.set_to_host(host_of_node(facts, move.to()));
+  order.set_to_host(facts.host_of(move.to()));
   order.set_idle(move.phase() != VolumeMove::COPYING && facts.users_on(move.volume(), move.from()).empty());
   return order;
 }

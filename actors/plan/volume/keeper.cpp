@@ -26,10 +26,10 @@ void VolumeKeeper::resume(const VolumeNote& note, std::int64_t now_ns) {
   apply(note.order(), is_frozen_ ? CopyLink::Start::resumed_frozen : CopyLink::Start::resumed, now_ns);
 }
 
-void VolumeKeeper::set_order(const VolumeOrder& order, std::vector<std::string> repository, std::int64_t now_ns) {
+void VolumeKeeper::set_order(const VolumeOrder& order, std::optional<BackupOrder> fetch, std::int64_t now_ns) {
   ignored_epoch_ = order.volume().epoch() < epoch_ ? order.volume().epoch() + 1 : 0;
   if (ignored_epoch_ != 0) return;
-  repository_ = std::move(repository);
+  fetch_ = std::move(fetch);
   if (order.volume().epoch() > epoch_) {
     must_kill_ = must_kill_ || is_open() || (owns() && !is_known_);
     users_are_killed_ = is_unchanged_ = is_sealed_ = false;
@@ -54,7 +54,7 @@ void VolumeKeeper::end_order(std::int64_t now_ns) {
 void VolumeKeeper::drop_order(std::int64_t now_ns) {
   has_order_ = false;
   order_.Clear();
-  repository_.clear();
+  fetch_.reset();
   listed_.clear();
   failed_snapshots_.clear();
   standby_index_ = 0;

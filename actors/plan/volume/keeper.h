@@ -49,7 +49,7 @@ class VolumeKeeper {
   VolumeKeeper(std::string node_id, PoolName pool) : me_{std::move(node_id)}, pool_{std::move(pool)} {}
 
   void resume(const VolumeNote& note, std::int64_t now_ns);  // at the daemon's start
-  void set_order(const VolumeOrder& order, std::vector<std::string> repository, std::int64_t now_ns);
+  void set_order(const VolumeOrder& order, std::optional<BackupOrder> fetch, std::int64_t now_ns);
   void end_order(std::int64_t now_ns);
   // The machine shuts down, and its containers have stopped: an owner sends its last changes.
   void shut_down() { shuts_down_ = true; }
@@ -147,8 +147,8 @@ class VolumeKeeper {
   std::string me_;
   PoolName pool_;
   bool has_order_ = false;
-  VolumeOrder order_;  // empty without one
-  std::vector<std::string> repository_;
+  VolumeOrder order_;                 // empty without one
+  std::optional<BackupOrder> fetch_;  // of the backup that the volume is opened from
   volume::Options options_;
   std::map<std::string, VolumeSnapshot::Kind> listed_;  // the order's snapshots, by name
   std::uint64_t epoch_ = 0;                             // the highest that this node knows

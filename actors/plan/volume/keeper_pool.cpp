@@ -124,8 +124,9 @@ std::optional<PoolJob> VolumeKeeper::next_opening_job(KeeperTime& time) {
     job.node_id = me_;
     job.home_index = order_.home_index();
     if (job.source.backup().empty()) return job;
-    job.repository = repository_;
-    return repository_.empty() ? std::nullopt : std::optional{job};
+    if (!fetch_) return std::nullopt;
+    job.fetch = *fetch_;
+    return job;
   }
   job.keeps_live = keeps_live();
   if ((!job.keeps_live && newest() == nullptr) || !may_take_over(time)) return std::nullopt;

@@ -32,11 +32,6 @@ Result<T> of_method(const std::string& method, Result<T> result) {
   return Refusal{result.refusal().code, method + ": " + result.refusal().text};
 }
 
-Result<void> without_value(const Result<nlohmann::json>& answer) {
-  if (answer) return {};
-  return answer.refusal();
-}
-
 }  // namespace
 
 Result<nlohmann::json> VolumePlugin::send(PluginRequest request, const Volume& volume, Patience patience) const {

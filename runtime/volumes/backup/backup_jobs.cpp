@@ -10,9 +10,11 @@
 #include "events/base/ascii.h"
 #include "events/domain/backup.h"
 #include "runtime/input/json_text.h"
+#include "runtime/volumes/backup/backup_relay.h"
 #include "runtime/volumes/backup/cluster_backup.h"
 #include "runtime/volumes/backup/outdated_backups.h"
 #include "runtime/volumes/backup/restic.h"
+#include "runtime/volumes/backup/volume_archive.h"
 
 namespace skein {
 namespace {
@@ -22,40 +24,29 @@ constexpr const char* kClusterScratch = "/cluster";
 constexpr std::size_t kForgottenAtOnce = 1000;  // ids in one command line
 constexpr std::size_t kNeededIdDigits = 12;     // all tags are one argument, of at most 128 KiB
 
-// restic tries only 20 keys, and each version of the secret adds one. What fails here is tried again by the next run.
-void remove_older_node_keys(const Restic& as_node, const std::string& listed) {
-  for (const nlohmann::json& key : json_or_null(listed)) {
+// Workers of release 0.3 had a key of their own. What fails here is tried again by the next run.
+void remove_keys_of_nodes(const Restic& restic) {
+  const Result<std::string> listed = restic.call({.words = {"key", "list", "--json"}});
+  for (const nlohmann::json& key : json_or_null(listed ? *listed : "")) {
     const std::string id = restic_text_field(key, "id");
     if (restic_text_field(key, "userName") == kNodeKeyUser &&
-        restic_text_field(key, "hostName") == as_node.variable(backup::kHostVariable) && backup::is_snapshot_id(id) &&
-        key.contains("current") && key["current"] == false)
-      static_cast<void>(as_node.call({.words = {"key", "remove", id}}));
+        restic_text_field(key, "hostName") == restic.variable(backup::kHostVariable) && backup::is_snapshot_id(id))
+      static_cast<void>(restic.call({.words = {"key", "remove", id}}));
   }
 }
 
-Result<std::string> open_repository_to_nodes(const Restic& restic, const BackupOrder& order) {
-  const bool begins = order.kind() == BackupOrder::BEGIN;
+Result<std::string> begin_backup_run(const Restic& restic, const BackupOrder& order) {
   const std::string host = restic.variable(backup::kHostVariable);
-  auto done = begins ? restic.call({.words = {"unlock"}}) : restic.call({.words = {"cat", "config", "--no-lock"}});
-  const bool is_missing = !done && begins && done.refusal().code == Errc::not_found;
+  auto done = restic.call({.words = {"unlock"}});
+  const bool is_missing = !done && done.refusal().code == Errc::not_found;
   if (is_missing && order.has_existed())
     return Refusal{Errc::not_found,
-                   "the repository of the earlier backups is missing. If it is a folder, mount it on all nodes; to "
+                   "the repository of the earlier backups is missing. If it is a folder, mount it on all managers; to "
                    "begin a new one there, type `restic init`: " +
                        done.refusal().text};
   if (is_missing) done = restic.call({.words = {"init"}});
   if (!done) return done;
-  const Restic as_node = restic.with_password(order.node_password());
-  // `key list` takes a lock despite the flag. A restore must not wait for the lock of a manager that died in a prune.
-  done = begins ? as_node.call({.words = {"key", "list", "--json", "--no-lock"}})
-                : as_node.call({.words = {"cat", "config", "--no-lock"}});
-  if (done && begins) remove_older_node_keys(as_node, *done);
-  if (!done && done.refusal().code == Errc::forbidden)
-    done = restic.call(
-        {.words = {"key", "add", "--user", kNodeKeyUser, "--host", host, "--new-password-file", "/dev/stdin"},
-         .input = order.node_password()});
-  if (!done) return done;
-  if (!begins) return std::string{};
+  remove_keys_of_nodes(restic);
   const auto newest = restic.snapshots({"--host", host, "--tag", "volume", "--latest", "1"});
   if (!newest) return newest.refusal();
   std::string ids;
@@ -73,9 +64,7 @@ Result<std::string> back_up_volume_snapshot(const Restic& restic, const BackupOr
   std::filesystem::remove(link, error);
   std::filesystem::create_directory_symlink(site.snapshot, link, error);
   if (error) return Refusal{Errc::fault, "cannot create " + link + ": " + error.message()};
-  const std::string kind = order.kind() == BackupOrder::PLAIN ? "plain" : "volume";
-  auto id =
-      restic.store(link, {"_data"}, kind + ",name=" + order.volume() + ",id=" + order.volume_id(), {order.at_ns()});
+  auto id = restic.store(link, {"_data"}, tags_of_volume(order), {order.at_ns()});
   std::filesystem::remove(link, error);
   return id;
 }
@@ -147,22 +136,43 @@ Result<std::string> back_up_cluster_and_forget(const Restic& restic, const Backu
   return missing_images.empty() ? id : Refusal{Errc::not_found, missing_images};
 }
 
+// From restic 0.15 on.
+bool keeps_holes(const Restic& restic) {
+  const Result<std::string> help = restic.call({.words = {"restore", "--help"}});
+  return help && help->contains("--sparse");
+}
+
 }  // namespace
 
-Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite& site, const Gate& gate) {
-  if (site.is_drill && order.kind() != BackupOrder::OPEN)
+Restic restic_of(const BackupOrder& order, const BackupSite& site, const Gate& gate) {
+  return {{order.environment().begin(), order.environment().end()}, site.scratch, [&gate] { return gate.is_closed(); }};
+}
+
+Result<Restic> restic_to_write(const BackupOrder& order, const BackupSite& site, const Gate& gate) {
+  if (site.is_drill)
     return Refusal{Errc::failed_precondition,
                    "a drill or an unconfirmed restore writes no backups to the repository; to confirm a restore, run "
                    "\"docker swarm init --force-new-cluster\" on the restored manager"};
-  const Restic restic{std::vector<std::string>(order.environment().begin(), order.environment().end()), site.scratch,
-                      [&gate] { return gate.is_closed(); }};
+  Restic restic = restic_of(order, site, gate);
   // Without a host, `forget` would apply to all snapshots of the repository.
   if (!restic.variable(backup::kHostVariable).starts_with(backup::kHostPrefix))
     return invalid("the order names no cluster");
+  return restic;
+}
+
+std::string tags_of_volume(const BackupOrder& order) {
+  const std::string kind = order.kind() == BackupOrder::PLAIN ? "plain" : "volume";
+  return kind + ",name=" + order.volume() + ",id=" + order.volume_id();
+}
+
+Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite& site, const Gate& gate) {
+  if (order.has_manager()) return store_through_manager(order, site, gate);
+  const Result<Restic> opened = restic_to_write(order, site, gate);
+  if (!opened) return opened.refusal();
+  const Restic& restic = *opened;
   switch (order.kind()) {
-    case BackupOrder::OPEN:
     case BackupOrder::BEGIN:
-      return open_repository_to_nodes(restic, order);
+      return begin_backup_run(restic, order);
     case BackupOrder::VOLUME:
     case BackupOrder::PLAIN:
       return back_up_volume_snapshot(restic, order, site);
@@ -176,30 +186,52 @@ Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite&
 
 void discard_cluster_backup(const std::string& scratch) {
   std::error_code ignored;
-  std::filesystem::remove_all(scratch + kClusterScratch, ignored);
+  for (const char* folder : {kClusterScratch, kRelayScratch}) std::filesystem::remove_all(scratch + folder, ignored);
 }
 
-Result<void> restore_volume_backup(const std::vector<std::string>& repository, const std::string& id,
-                                   const std::string& folder, const std::string& scratch, const Gate& gate) {
+Result<ResticSnapshot> find_volume_backup(const Restic& restic, const std::string& id) {
   if (!backup::is_snapshot_id(id)) return invalid("the id of a backup has 8 to 64 hexadecimal digits");
-  if (repository.empty()) return Refusal{Errc::unavailable, "the repository is not open to this node yet"};
-  const Restic restic{repository, scratch, [&gate] { return gate.is_closed(); }};
   if (const auto answers = restic.call({.words = {"cat", "config", "--no-lock"}}); !answers) return answers.refusal();
-  ResticCall restoring{.words = {"restore", "--no-lock", "--target", folder, id}, .is_long = true};
-  const auto help = restic.call({.words = {"restore", "--help"}});
-  const bool keeps_holes = help && help->contains("--sparse");  // from restic 0.15 on
-  if (keeps_holes) restoring.words.emplace_back("--sparse");
-  const auto restored = restic.call(restoring);
-  if (!restored && restored.refusal().text.find("no space left on device") != std::string::npos)
-    return Refusal{
-        Errc::fault,
-        std::string{
-            "no space left on device: the backup needs a larger `size` of the volume, or more room on its node"} +
-            (keeps_holes ? "" : ". With this restic, sparse files need their full size")};
-  if (!restored) return restored.refusal();
+  const auto found = restic.snapshots({id});
+  if (!found) return found.refusal();
+  if (found->size() != 1) return Refusal{Errc::not_found, "the repository has no backup " + id.substr(0, 8)};
+  if (!found->front().tags.contains("volume") && !found->front().tags.contains("plain"))
+    return invalid(id.substr(0, 8) + " is not the backup of a volume");
+  return found->front();
+}
+
+bool is_volume_archive(const ResticSnapshot& snapshot) { return snapshot.path.ends_with(kVolumeArchiveSuffix); }
+
+Result<void> dump_volume_archive(const Restic& restic, const ResticSnapshot& snapshot, int out_fd) {
+  return without_value(restic.call(
+      {.words = {"dump", "--no-lock", "--", snapshot.id, snapshot.path}, .is_long = true, .out_fd = out_fd}));
+}
+
+Result<void> restore_snapshot(const Restic& restic, const ResticSnapshot& snapshot, const std::string& folder) {
+  if (is_volume_archive(snapshot))
+    return run_with_tar(volume_unpacker(folder), [&](int tar) { return dump_volume_archive(restic, snapshot, tar); });
+  ResticCall restoring{.words = {"restore", "--no-lock", "--target", folder, snapshot.id}, .is_long = true};
+  if (keeps_holes(restic)) restoring.words.emplace_back("--sparse");
+  return without_value(restic.call(restoring));
+}
+
+Result<void> restore_volume_backup(const BackupOrder& order, const std::string& folder, const BackupSite& site,
+                                   const Gate& gate) {
+  const auto fetch = [&]() -> Result<void> {
+    if (order.has_manager()) return fetch_through_manager(order, folder, site, gate);
+    const Restic restic = restic_of(order, site, gate);
+    const Result<ResticSnapshot> snapshot = find_volume_backup(restic, order.snapshot());
+    return snapshot ? restore_snapshot(restic, *snapshot, folder) : snapshot.refusal();
+  };
+  Result<void> fetched = fetch();
+  if (!fetched && lower_case(fetched.refusal().text).contains("no space left on device"))  // says restic or tar
+    return Refusal{Errc::fault,
+                   "no space left on device: the backup needs a larger `size` of the volume, or more room on its node. "
+                   "Before restic 0.15, sparse files of a manager's volume need their full size"};
+  if (!fetched) return fetched;
   std::error_code ignored;
   if (!std::filesystem::is_directory(std::filesystem::symlink_status(folder + "/_data", ignored)))
-    return invalid(id.substr(0, 8) + " is not the backup of a volume");
+    return invalid(order.snapshot().substr(0, 8) + " is not the backup of a volume");
   return {};
 }
 

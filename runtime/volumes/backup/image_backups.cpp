@@ -21,7 +21,7 @@ constexpr const char* kImageBackupFile = "image.sealed";
 
 // The tag changes with the secret, because another password does not open what is stored.
 std::string image_tag(const BackupOrder& order, const std::string& id) {
-  return fmt::format("id={}/{:x}", id, fnv1a(order.node_password()));
+  return fmt::format("id={}/{:x}", id, fnv1a(order.secret_mark()));
 }
 
 Result<std::string> store_one_image(const Restic& restic, const BackupOrder& order, const BackupImageSource& source,

@@ -167,14 +167,12 @@ Result<void> PlainVolumeBackups::install(const std::string& volume) const {
   return adopted;
 }
 
-Result<void> PlainVolumeBackups::fetch(const BackupOrder& order) const {
+Result<void> PlainVolumeBackups::fetch(const BackupOrder& order, const BackupSite& site) const {
   if (Result<void> replaceable = check_replaceable(order.volume()); !replaceable) return replaceable;
   discard_fetch();
   const std::string folder = fetch_folder() + "/backup";
   Result<void> done = create_empty_folder(folder);
-  if (done)
-    done = restore_volume_backup({order.environment().begin(), order.environment().end()}, order.snapshot(), folder,
-                                 options_.scratch, options_.gate);
+  if (done) done = restore_volume_backup(order, folder, site, options_.gate);
   if (done) done = install(order.volume());
   discard_fetch();
   return done;

@@ -36,7 +36,7 @@ class PlainVolumeBackups {
   // Returns restic's id of a snapshot that is of one instant. Empty: the volume is absent, and may be.
   Result<std::string> store(BackupOrder order, BackupSite site) const;
   // A volume of that name becomes NAME.before-restore. After a refusal it is as it was.
-  Result<void> fetch(const BackupOrder& order) const;
+  Result<void> fetch(const BackupOrder& order, const BackupSite& site) const;
   void discard_copy() const;  // these two delete what a daemon that was killed has left
   void discard_fetch() const;
 

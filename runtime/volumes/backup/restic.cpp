@@ -211,8 +211,8 @@ Result<std::string> Restic::call(const ResticCall& what) const {
                          : ::open(what.output_file.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)};
   if (!in || !errors || !out || !write_all(in.get(), what.input) || ::lseek(in.get(), 0, SEEK_SET) != 0)
     return Refusal{Errc::fault, "cannot start restic: " + std::generic_category().message(errno)};
-  spec->in_fd = in.get();
-  spec->out_fd = out.get();
+  spec->in_fd = what.in_fd >= 0 ? what.in_fd : in.get();
+  spec->out_fd = what.out_fd >= 0 ? what.out_fd : out.get();
   spec->err_fd = errors.get();
   const auto pid = spawn(*spec);
   if (!pid) return pid.refusal();
@@ -224,10 +224,11 @@ Result<std::string> Restic::call(const ResticCall& what) const {
 }
 
 Result<std::string> Restic::store(const std::string& folder, const std::vector<std::string>& entries,
-                                  const std::string& tags, WallTime date) const {
+                                  const std::string& tags, WallTime date, int in_fd) const {
   ResticCall storing{.words = {"backup", "--json", "--host", variable(backup::kHostVariable), "--tag", tags},
                      .is_long = true,
-                     .folder = folder};
+                     .folder = folder,
+                     .in_fd = in_fd};
   storing.words.append_range(entries);
   if (date.ns > 0) storing.words.push_back("--time=" + restic_time(date));
   const auto printed = call(storing);
@@ -257,6 +258,9 @@ Result<std::vector<ResticSnapshot>> Restic::snapshots(const std::vector<std::str
     found.push_back({field("id"), field("hostname"), *at, {}});
     for (const nlohmann::json& tag : each.value("tags", nlohmann::json::array()))
       if (tag.is_string()) found.back().tags.insert(tag.get<std::string>());
+    if (const nlohmann::json paths = each.value("paths", nlohmann::json::array());
+        !paths.empty() && paths[0].is_string())
+      found.back().path = paths[0].get<std::string>();
   }
   std::ranges::stable_sort(found, {}, &ResticSnapshot::at);
   return found;

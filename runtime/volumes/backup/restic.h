@@ -23,12 +23,14 @@ struct ResticCall {
   std::string folder = {};  // its working directory, by this name even if it is a link
   std::string input = {};
   std::string output_file = {};  // gets its output, which is otherwise returned
+  int in_fd = -1, out_fd = -1;   // in place of these two
 };
 
 struct ResticSnapshot {
   std::string id, host;
   WallTime at;
   std::set<std::string> tags;
+  std::string path = {};  // the first one that it has
 };
 
 struct Restic {
@@ -42,7 +44,7 @@ struct Restic {
   Result<std::string> call(const ResticCall& what) const;
   // Backs up `entries` of `folder`. Returns the snapshot's whole id, which is a digest of the content.
   Result<std::string> store(const std::string& folder, const std::vector<std::string>& entries, const std::string& tags,
-                            WallTime date) const;
+                            WallTime date, int in_fd = -1) const;
   // `filter`: arguments of `restic snapshots`. The oldest is first.
   Result<std::vector<ResticSnapshot>> snapshots(const std::vector<std::string>& filter) const;
 };

@@ -151,6 +151,7 @@ void ProgramJoin::deliver() {
     has_peer_ended_ = true;
     ::shutdown(socket_.get(), SHUT_WR);
   }
+  if (program_.on_input) program_.on_input(data);
   while (delivered_ < data.size() && program_.joined != Joined::output) {
     const ssize_t count =
         ::send(socket_.get(), data.data() + delivered_, data.size() - delivered_, MSG_DONTWAIT | MSG_NOSIGNAL);

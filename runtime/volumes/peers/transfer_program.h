@@ -34,6 +34,7 @@ struct TransferProgram {
   std::function<std::string(std::string_view)> filter = {};
   // Set: it runs on a thread in place of the process, whose argv[0] only names it. It ends when its socket does.
   std::function<Result<void>(int socket)> function = {};
+  std::function<void(std::string_view)> on_input = {};  // with Joined::output: gets each part that arrives
   // For a program that hangs while both nodes answer: how long no byte may pass. A flush counts too.
   std::chrono::milliseconds idle_max = std::chrono::minutes{10};
 };

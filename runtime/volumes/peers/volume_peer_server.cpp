@@ -162,7 +162,7 @@ Result<void> VolumePeerServer::State::serve(const std::string& caller, PartStrea
   while (stream.reading == PartStream::Step::pending)
     if (!stream.wait(stopped, deadline)) break;
   if (stream.reading != PartStream::Step::done) return Refusal{Errc::unavailable, "the transfer has not begun"};
-  if (!stream.incoming.has_snapshot() && !stream.incoming.has_local_move() && !stream.incoming.has_sparse_files())
+  if (stream.incoming.has_data() || stream.incoming.body_case() == TransferPart::BODY_NOT_SET)
     return invalid("the transfer does not say what it sends");
   stream.reading = PartStream::Step::idle;
   const auto run_program = [&](const TransferProgram& program) {

@@ -18,7 +18,7 @@ namespace skein {
 
 struct IncomingTransfer {
   std::string caller;  // the node id in its certificate
-  TransferPart first;  // has `snapshot` or `local_move`
+  TransferPart first;  // has anything but `data`
   // Runs the program on the rest of the stream; at most once. Succeeds if the programs of both nodes have succeeded.
   std::function<Result<void>(const TransferProgram&)> run;
 };

@@ -11,7 +11,6 @@
 
 #include "runtime/attempts/caught.h"
 #include "runtime/containers/files/volumes.h"
-#include "runtime/volumes/backup/backup_jobs.h"
 #include "runtime/volumes/pools/pool_programs.h"
 #include "runtime/volumes/pools/subvolumes.h"
 
@@ -28,11 +27,6 @@ Result<void> create_empty_data(const std::string& folder) {
 }
 
 Refusal no_pool(const std::string& id) { return {Errc::not_found, "this node has no data of the volume " + id}; }
-
-template <class Value>
-Result<void> without_value(const Result<Value>& result) {
-  return result ? Result<void>{} : result.refusal();
-}
 
 }  // namespace
 
@@ -119,7 +113,7 @@ Result<void> PoolSet::activate(pools::Pool& pool, const PoolJob& job) {
   if (const Result<bool> kept = pool.keep_live(job); !kept || *kept) return without_value(kept);
   if (!source.backup().empty()) {
     const auto restore = [&](const std::string& folder) {
-      return restore_volume_backup(job.repository, source.backup(), folder, options_.backup_scratch, options_.gate);
+      return restore_volume_backup(job.fetch, folder, options_.backups, options_.gate);
     };
     return pool.activate_filled(restore, job.epoch);
   }

@@ -11,6 +11,7 @@
 #include "runtime/system/gate.h"
 #include "runtime/system/process.h"
 #include "runtime/system/work_pool.h"
+#include "runtime/volumes/backup/backup_jobs.h"
 #include "runtime/volumes/pools/pool.h"
 #include "runtime/volumes/volume_users.h"
 
@@ -21,8 +22,8 @@ class Volumes;
 class PoolSet {
  public:
   struct Options {
-    std::string folder;          // created with the first pool
-    std::string backup_scratch;  // BackupSite::scratch
+    std::string folder;  // created with the first pool
+    BackupSite backups;
     Volumes& volumes;
     const VolumeUsers& users;
     const Gate& gate;  // ends programs and pauses

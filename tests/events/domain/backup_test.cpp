@@ -51,14 +51,6 @@ TEST(BackupRepository, RefusalsNameTheCauseAndShowNoValue) {
   }
 }
 
-// The expected value is from sha256sum.
-TEST(BackupRepository, ThePasswordOfNodesIsFixed) {
-  Payload secret;
-  secret.set_salt("salt");
-  secret.set_data("data");
-  EXPECT_EQ(backup::node_password(secret), "f36665085dca796f376e8adb1a65ff49fedda1ec863486e400299f268fdc62f2");
-}
-
 TEST(BackupRuns, FailedAndOverdueBackupsAreProblems) {
   Cluster state;
   const auto set = [&](const char* name, const char* value) {

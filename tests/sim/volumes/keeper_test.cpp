@@ -132,7 +132,9 @@ TEST(CopyLinkRules, AFailedSendFallsBackToAWholeOne) {
 }
 
 TEST_F(KeeperRules, TheRepositoryIsNotSaved) {
-  keeper.set_order(order, {"RESTIC_PASSWORD=word"}, now_ns);
+  BackupOrder fetch;
+  fetch.add_environment("RESTIC_PASSWORD=word");
+  keeper.set_order(order, fetch, now_ns);
   pass(1);
   EXPECT_TRUE(same(note.order(), order));
   EXPECT_EQ(note.SerializeAsString().find("RESTIC"), std::string::npos);
