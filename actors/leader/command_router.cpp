@@ -20,7 +20,6 @@
 #include "events/domain/volume.h"
 #include "events/domain/volume_homes.h"
 #include "events/domain/volume_snapshots.h"
-#include "events/store/log_level.h"
 
 namespace skein {
 namespace {
@@ -362,17 +361,9 @@ void CommandRouter::create_file(const Submit& submit) {
   });
 }
 
-// The log's level shows that all managers run this release.
 void CommandRouter::follow(const FoldedRecord& record) {
   files_.follow(record);
-  if (admission_.log_level() < kLogLevel || !admission_.cluster() || std::exchange(has_checked_settings_, true)) return;
-  if (settings::complete(*admission_.cluster()).empty()) return;
-  const auto decide = [](const Cluster& now, const DecideContext&) -> Result<Decision> {
-    return settings::complete(now);
-  };
-  parts_.ask({admission_.cluster()->id(),
-              Ask<Cluster>{decide, own_origin("upgrade", parts_.node_id, record.record->index()), {}},
-              Aggregate::cluster});
+  upgrade_.follow(record.record->index());
 }
 
 }  // namespace skein

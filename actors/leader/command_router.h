@@ -14,6 +14,7 @@
 #include <string>
 
 #include "actors/leader/admission.h"
+#include "actors/leader/cluster_upgrade.h"
 #include "actors/leader/command_parts.h"
 #include "actors/leader/file_commands.h"
 #include "actors/leader/object_creator.h"
@@ -69,7 +70,7 @@ class CommandRouter {
   ServiceCommands services_;
   FileCommands files_{parts_, admission_, creator_, services_};
   std::map<std::string, std::string> demotions_;  // in progress: node id by command id
-  bool has_checked_settings_ = false;
+  ClusterUpgrade upgrade_{parts_, admission_};
 };
 
 }  // namespace skein

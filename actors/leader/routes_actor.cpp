@@ -71,6 +71,7 @@ bool follow_for_routes(RoutesState& state, const FoldedChange& folded) {
     state.updates->set_task(*task, folded.spec, change.removed);
   } else if (const auto* cluster = std::get_if<ClusterPtr>(&change.state)) {
     state.updates->set_cluster(**cluster);
+    state.entries.set_cluster(*cluster);
   } else if (const auto* node = std::get_if<NodePtr>(&change.state)) {
     state.updates->set_node(**node, change.removed);
     state.entries.set_node(*node, change.removed);

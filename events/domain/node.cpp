@@ -5,9 +5,9 @@
 #include <utility>
 
 #include "events/base/ascii.h"
+#include "events/domain/entry_label.h"
 #include "events/domain/sequence.h"
 #include "events/domain/spec/object_limits.h"
-#include "events/domain/spec/route_labels.h"
 #include "events/domain/stamp.h"
 
 namespace skein::node {

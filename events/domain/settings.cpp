@@ -31,6 +31,8 @@ constexpr std::array kSettings{
             "The repository of backups grows without end."},
     Setting{kBackupSecret, Kind::name, "", "this secret names the repository for backups, and its password", ""},
     Setting{"catalog.service-names", Kind::toggle, "", "the catalog names tasks after their service", ""},
+    Setting{kHttpManagersOnly, Kind::toggle, "on", "a worker serves routes only with the label skein.entry=true",
+            "Whoever has the workers' join token gets the keys of all certificates."},
     Setting{kHttpProxyProtocol, Kind::toggle, "", "trusted proxies begin each connection with the PROXY protocol", ""},
     Setting{kHttpTrustedProxies, Kind::addresses, "", "these proxies name the clients of routes", ""},
     Setting{kImagesKeep, Kind::duration, "7d", "an unused image is kept for this long, and then removed",
@@ -142,6 +144,8 @@ Result<void> check_value(const Setting& setting, const std::string& value) {
 }  // namespace
 
 std::span<const Setting> all() { return kSettings; }
+
+bool is_set(const ClusterSpec& spec, std::string_view name) { return entry_of(spec, name) != nullptr; }
 
 std::string_view value_of(const ClusterSpec& spec, std::string_view name) {
   const Label* entry = entry_of(spec, name);

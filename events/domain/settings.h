@@ -37,6 +37,7 @@ inline constexpr std::string_view kAcmeRoots = "acme.roots";
 inline constexpr std::string_view kBackupEvery = "backup.every";
 inline constexpr std::string_view kBackupKeep = "backup.keep";
 inline constexpr std::string_view kBackupSecret = "backup.secret";
+inline constexpr std::string_view kHttpManagersOnly = "http.managers-only";
 inline constexpr std::string_view kHttpProxyProtocol = "http.proxy-protocol";
 inline constexpr std::string_view kHttpTrustedProxies = "http.trusted-proxies";
 inline constexpr std::string_view kImagesKeep = "images.keep";
@@ -52,6 +53,7 @@ inline constexpr std::string_view kVolumesWait = "volumes.wait";
 inline constexpr std::string_view kOff = "off";
 
 std::span<const Setting> all();                                             // sorted by name
+bool is_set(const ClusterSpec& spec, std::string_view name);                // also to off
 std::string_view value_of(const ClusterSpec& spec, std::string_view name);  // as it was typed; points into `spec`
 bool is_on(const ClusterSpec& spec, std::string_view name);                 // it is not off
 std::int64_t duration_ns(const ClusterSpec& spec, std::string_view name);   // 0: off

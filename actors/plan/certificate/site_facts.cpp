@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "events/domain/entry_label.h"
 #include "events/domain/file_versions.h"
 #include "events/domain/spec/route_labels.h"
 
@@ -127,12 +128,12 @@ SiteCertificatePtr SiteFacts::certificate_with_id(const std::string& id) const {
 std::vector<std::string> SiteFacts::entry_addresses(std::size_t most) const {
   const bool labelled =
       std::ranges::any_of(nodes_, [](const auto& each) { return route::has_entry_label(each.second->spec()); });
+  const route::EntryRule rule = route::entry_rule(cluster_->spec(), labelled);
   std::vector<std::string> addresses;
   for (const auto& [id, node] : nodes_) {
     if (addresses.size() == most) break;
     const std::string& addr = node->status().addr();
-    if (node->status().state() != NodeStatus::READY || addr.empty() || !route::is_entry_node(node->spec(), labelled))
-      continue;
+    if (node->status().state() != NodeStatus::READY || addr.empty() || !route::is_entry_node(*node, rule)) continue;
     addresses.push_back((addr.find(':') == std::string::npos ? addr : "[" + addr + "]") + ":80");
   }
   return addresses;

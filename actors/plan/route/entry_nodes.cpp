@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "events/base/text_encoding.h"
+#include "events/domain/entry_label.h"
 #include "events/domain/node.h"
 #include "events/domain/spec/route_labels.h"
 
@@ -15,6 +16,11 @@ constexpr std::size_t kEntryProblemBytesMax = 500;
 bool has_entry_label(const NodePtr& node) { return node && route::has_entry_label(node->spec()); }
 
 }  // namespace
+
+void EntryNodes::set_cluster(ClusterPtr cluster) {
+  visits_all_ |= !cluster_ || route::entry_rule(cluster_->spec(), false) != route::entry_rule(cluster->spec(), false);
+  cluster_ = std::move(cluster);
+}
 
 void EntryNodes::set_node(const NodePtr& node, bool removed) {
   Entry& entry = nodes_[node->id()];
@@ -42,7 +48,8 @@ void EntryNodes::set_session(const std::string& node_id, bool is_open) {
 void EntryNodes::set_without_proxy(const std::string& node_id) { nodes_[node_id].lacks_proxy = true; }
 
 bool EntryNodes::is_entry(const Entry& entry) const {
-  return entry.node && route::is_entry_node(entry.node->spec(), labelled_ > 0);
+  return entry.node && cluster_ &&
+         route::is_entry_node(*entry.node, route::entry_rule(cluster_->spec(), labelled_ > 0));
 }
 
 void EntryNodes::sort_in(const std::string& id, Entry& entry, bool has_news, Audience& audience) const {

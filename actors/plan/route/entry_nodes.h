@@ -1,6 +1,6 @@
 // EntryNodes: which nodes serve the routes, what each has been told, and what it has confirmed. One owner, no threads.
 //
-// Entry nodes are those with the label skein.entry=true, or all without that label if no node has it.
+// events/domain/entry_label.h says which nodes they are.
 #pragma once
 #include <cstddef>
 #include <cstdint>
@@ -23,6 +23,7 @@ class EntryNodes {
     std::vector<std::string> nothing;  // are to end their proxy
   };
 
+  void set_cluster(ClusterPtr cluster);
   void set_node(const NodePtr& node, bool removed);
   void set_session(const std::string& node_id, bool is_open);
   void set_without_proxy(const std::string& node_id);  // its agent is simulated, or of an earlier release
@@ -59,6 +60,7 @@ class EntryNodes {
   void sort_in(const std::string& id, Entry& entry, bool has_news, Audience& audience) const;
 
   std::map<std::string, Entry> nodes_;
+  ClusterPtr cluster_;  // null: no node is an entry node yet
   std::size_t labelled_ = 0;
   bool had_routes_ = false;
   bool visits_all_ = false;

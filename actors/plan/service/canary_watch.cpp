@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "events/domain/canary.h"
+#include "events/domain/entry_label.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/spec/route_labels.h"
 
@@ -40,12 +41,11 @@ void CanaryWatch::hear(const std::string& node_name) {
 
 void CanaryWatch::expect_entry_nodes(const Service& service, const std::vector<const Node*>& nodes) {
   if (!step_) return;
-  const bool any_has_label =
-      std::ranges::any_of(nodes, [](const Node* node) { return route::has_entry_label(node->spec()); });
   for (const Node* node : nodes) {
     const bool was_down =
         node->status().state() == NodeStatus::DOWN && node->down_since_ns() < service.update_status().started_at_ns();
-    if (!was_down && route::is_entry_node(node->spec(), any_has_label) && route::can_serve_routes(node->description()))
+    if (!was_down && route::is_entry_node(*node, route::EntryRule::managers) &&
+        route::can_serve_routes(node->description()))
       reporters_.try_emplace(node->description().hostname(), Reporter{now_ns_, 0});
   }
 }

@@ -321,18 +321,6 @@ std::vector<std::string> places_of(const ServiceSpec& spec) {
 
 std::string key_of(const std::string& service_id, const RouteSpec& route) { return service_id + "." + route.name(); }
 
-bool has_entry_label(const NodeSpec& node) {
-  return std::ranges::any_of(node.labels(), [](const Label& label) {
-    return label.key() == kEntryLabel &&
-           std::set<std::string>{"", "true", "yes", "on", "1"}.contains(lower_case(label.value()));
-  });
-}
-
-bool is_entry_node(const NodeSpec& node, bool any_has_label) {
-  const auto is_it = [](const Label& label) { return label.key() == kEntryLabel; };
-  return has_entry_label(node) || (!any_has_label && std::ranges::none_of(node.labels(), is_it));
-}
-
 bool can_serve_routes(const NodeDescription& node) {
   return !node.engine_version().starts_with("0.1.") && !node.engine_version().starts_with("0.2.");
 }

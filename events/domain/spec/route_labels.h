@@ -15,10 +15,9 @@
 namespace skein::route {
 
 inline constexpr std::string_view kLabelPrefix = "skein.http.";
-inline constexpr std::string_view kEntryLabel = "skein.entry";  // of nodes
-inline constexpr std::size_t kRoutesMax = 20;                   // of a service
-inline constexpr std::size_t kListMax = 100;                    // hosts, paths or addresses of a route
-inline constexpr std::size_t kPlacesMax = 1000;                 // hosts times paths, of a service
+inline constexpr std::size_t kRoutesMax = 20;    // of a service
+inline constexpr std::size_t kListMax = 100;     // hosts, paths or addresses of a route
+inline constexpr std::size_t kPlacesMax = 1000;  // hosts times paths, of a service
 inline constexpr std::int64_t kDrainDefault_ns = 30'000'000'000;
 inline constexpr std::string_view kCookieDefault = "skein-task";
 inline constexpr std::uint16_t kHttpPort = 80;
@@ -42,9 +41,6 @@ std::vector<std::string> places_of(const ServiceSpec& spec);
 
 std::string key_of(const std::string& service_id, const RouteSpec& route);  // EntryRoute.key
 
-bool has_entry_label(const NodeSpec& node);  // with the value true
-// A node without the label is one only if no other has it; a node with the value false never is.
-bool is_entry_node(const NodeSpec& node, bool any_has_label);
 bool can_serve_routes(const NodeDescription& node);  // by its release
 
 // The names under which a secret or config of a label is looked for, in order: in the service's stack, then as typed.

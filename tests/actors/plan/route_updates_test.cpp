@@ -12,6 +12,8 @@
 
 #include "actors/plan/route/entry_nodes.h"
 #include "actors/plan/route/route_weights.h"
+#include "events/domain/entry_label.h"
+#include "events/domain/settings.h"
 
 namespace skein::plan {
 namespace {
@@ -148,8 +150,27 @@ TEST(RouteUsers, OnlyHashesThatTheProxyCanCheckQuicklyAreAccepted) {
   EXPECT_FALSE(parse_route_users(""));
 }
 
+TEST(EntryNodes, TheLabelsOfAnUpgradeChangeNoNodesPart) {
+  Cluster upgraded;
+  for (const Event& event : settings::complete(upgraded).events)
+    settings::evolve(*upgraded.mutable_spec(), event.setting_changed());
+  ASSERT_EQ(route::entry_rule(upgraded.spec(), true), route::EntryRule::managers);
+  for (const bool any_has_label : {false, true})
+    for (const NodeRole role : {MANAGER, WORKER}) {
+      const route::EntryRule before = route::entry_rule({}, any_has_label);
+      Node node;
+      node.set_role(role);
+      EXPECT_EQ(route::is_entry_node(node, route::EntryRule::managers), role == MANAGER);
+      *node.mutable_spec() = route::labelled_for_upgrade(node, before).value_or(node.spec());
+      EXPECT_FALSE(route::has_entry_label(node.spec())) << "that would change the rule for the next node";
+      for (const route::EntryRule rule : {before, route::EntryRule::managers})
+        EXPECT_EQ(route::is_entry_node(node, rule), !any_has_label);
+    }
+}
+
 TEST(EntryNodes, ATaskIsDrainedWhenEveryProxyThatMayRunHasFinishedWithIt) {
   EntryNodes entries;
+  entries.set_cluster(std::make_shared<Cluster>());
   const auto set_node = [&entries](const char* id, NodeStatus::State state) {
     auto node = std::make_shared<Node>();
     node->set_id(id);
