@@ -1,10 +1,12 @@
 #include "events/domain/access.h"
 
-#include <openssl/sha.h>
+#include <openssl/evp.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "events/base/ascii.h"
+#include "events/base/check.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/logged_text.h"
 
@@ -50,6 +52,14 @@ bool has(const Tokens& tokens, const std::string& name) {
   return at != tokens.end() && at->name() == name;
 }
 
+std::string digest_by(const EVP_MD* method, std::string_view token) {
+  std::string digest(kDigestBytes, '\0');
+  const int done =
+      EVP_Digest(token.data(), token.size(), reinterpret_cast<unsigned char*>(digest.data()), nullptr, method, nullptr);
+  CHECK(done == 1, "OpenSSL cannot compute the digest of a token");
+  return digest;
+}
+
 }  // namespace
 
 AccessLogged bounded(AccessLogged access) {
@@ -63,11 +73,28 @@ AccessLogged bounded(AccessLogged access) {
   return access;
 }
 
-std::string token_digest(std::string_view token) {
-  std::string digest(kDigestBytes, '\0');
-  SHA256(reinterpret_cast<const unsigned char*>(token.data()), token.size(),
-         reinterpret_cast<unsigned char*>(digest.data()));
-  return digest;
+std::string scope_name(Scope scope) { return lower_case(AccessToken::Scope_Name(scope)); }
+
+std::optional<Scope> scope_named(std::string_view name) {
+  for (int each = AccessToken::CATALOG; each <= AccessToken::Scope_MAX; ++each)
+    if (scope_name(static_cast<Scope>(each)) == name) return static_cast<Scope>(each);
+  return std::nullopt;
+}
+
+std::vector<Scope> scopes_of(const AccessToken& token) {
+  if (token.scopes().empty()) return {kDefaultScopes.begin(), kDefaultScopes.end()};
+  std::vector<Scope> scopes;
+  for (const int each : token.scopes()) scopes.push_back(static_cast<Scope>(each));
+  return scopes;
+}
+
+std::string token_digest(std::string_view token) { return digest_by(EVP_sha512_256(), token); }
+
+const AccessToken* find_token(const Tokens& tokens, std::string_view token) {
+  const std::string digest = token_digest(token), earlier = digest_by(EVP_sha256(), token);
+  const auto found = std::ranges::find_if(
+      tokens, [&](const AccessToken& each) { return each.digest() == digest || each.digest() == earlier; });
+  return found == tokens.end() ? nullptr : &*found;
 }
 
 Result<Decision> decide(const LogAccess& command) {
@@ -94,6 +121,9 @@ Result<Decision> decide(const Tokens& tokens, const CreateAccessToken& command, 
     return Refusal{Errc::invalid,
                    "invalid name '" + wanted.name() + "': use up to 64 letters, digits, '.', '-', '_', '@'"};
   if (wanted.digest().size() != kDigestBytes) return Refusal{Errc::invalid, "the digest of a token has 32 bytes"};
+  const auto is_scope = [](int each) { return each >= AccessToken::CATALOG && each <= AccessToken::Scope_MAX; };
+  if (wanted.scopes_size() > AccessToken::Scope_MAX || !std::ranges::all_of(wanted.scopes(), is_scope))
+    return Refusal{Errc::invalid, "a token has only the scopes catalog, metrics, console and output"};
   if (wanted.expires_at_ns() != 0 && wanted.expires_at_ns() <= context.now.ns)
     return Refusal{Errc::invalid, "the token would have expired already"};
   if (has(tokens, wanted.name()))

@@ -8,7 +8,10 @@
 // are kept beside the state, in the order of their names.
 // Pure: any thread, no clock, no I/O.
 #pragma once
+#include <array>
 #include <cstddef>
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -29,12 +32,24 @@ inline constexpr int kFailureLinesMax = 50;
 // With long texts and lists cut, and all texts as valid UTF-8.
 AccessLogged bounded(AccessLogged access);
 
-// The SHA-256 that is stored instead of a token.
+using Scope = AccessToken::Scope;
+inline constexpr std::uint32_t kScopesLevel = 3;  // of the log (events/store/log_level.h)
+// Those that show no values that may be passwords. A token has them unless others are asked for.
+inline constexpr std::array kDefaultScopes{AccessToken::CATALOG, AccessToken::METRICS, AccessToken::CONSOLE};
+
+std::string scope_name(Scope scope);  // "catalog"
+std::optional<Scope> scope_named(std::string_view name);
+std::vector<Scope> scopes_of(const AccessToken& token);
+
+// What is stored instead of a token: its SHA-512/256. Release 0.3 compares the SHA-256, so its nodes, which would
+// ignore the scopes, do not accept the token.
 std::string token_digest(std::string_view token);
+// The entry of this token, also if release 0.3 has created it; null: there is none.
+const AccessToken* find_token(const Tokens& tokens, std::string_view token);
 
 // Refused: it names nothing, or too much.
 Result<Decision> decide(const LogAccess& command);
-// Refused: no name that can be typed, the name is taken, no digest, the end has passed.
+// Refused: no name that can be typed, the name is taken, no digest, an unknown scope, the end has passed.
 Result<Decision> decide(const Tokens& tokens, const CreateAccessToken& command, const std::string& by,
                         const DecideContext& context);
 Result<Decision> decide(const Tokens& tokens, const RemoveAccessToken& command);

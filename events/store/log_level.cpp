@@ -1,5 +1,6 @@
 #include "events/store/log_level.h"
 
+#include "events/domain/access.h"
 #include "events/domain/plain_backups.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/spec/volume_options.h"
@@ -22,6 +23,7 @@ std::uint32_t level_of(const Event& event) {
   const ServiceSpec& spec = service_spec_in(event);
   if (has_resolved_image(spec)) return kResolvedImagesLevel;
   if (plain_backups::is_about_plain_backup(event)) return plain_backups::kLevel;
+  if (!event.access_token_created().token().scopes().empty()) return access::kScopesLevel;
   if (event.body_case() >= Event::kVolumeCreated && event.body_case() <= Event::kCertificateRemoved) return 2;
   if (spec.task().container().has_pin() || route::has_routes(spec) || volume::names_driver(spec)) return 2;
   switch (event.body_case()) {

@@ -7,9 +7,11 @@
 #pragma once
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -39,6 +41,9 @@ struct Peer {
   bool reads_only = false;     // it may not run containers, so values that may be passwords are hidden from it
   std::string address = {};    // of a TCP client: "10.0.0.7"
   bool forwarded = false;      // a manager has passed the request on, and names `principal`
+  bool lacks_output = false;   // its token does not allow reading the output of services
+  // Of a TCP client on this machine: the owner of its socket.
+  std::optional<std::uint32_t> uid = {};
 };
 
 class Permit;
