@@ -22,6 +22,7 @@ constexpr std::array kControlOperations{
     grpc_call("Query", "read", Effect::read),
     grpc_call("CopyState", "rehearse", Effect::read),
     grpc_call("PinImage", "rehearse", Effect::read),
+    grpc_call("CheckRules", "rehearse", Effect::quiet),
     grpc_call("Subscribe", "log tail", Effect::read),
     grpc_call("Why", "why", Effect::read),
     grpc_call("Diff", "diff", Effect::read),

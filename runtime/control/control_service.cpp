@@ -239,6 +239,21 @@ grpc::Status ControlService::PinImage(grpc::ServerContext* context, const contro
   return grpc::Status::OK;
 }
 
+grpc::Status ControlService::CheckRules(grpc::ServerContext* context, const control::SubmitRequest* request,
+                                        Outcome* reply) {
+  const Result<Caller> caller = admit(*context, __func__);
+  if (!caller) return to_status(caller.refusal());
+  const std::shared_ptr<Gateway> gateway = ports_.gateway();
+  if (!gateway) return to_status(no_manager(ports_.node.state()));
+  const Command& command = request->command();
+  if (!ports_.checks.command || action_of(command).empty()) return grpc::Status::OK;
+  const Result<void> may = ports_.checks.command(*caller, command, *gateway);
+  if (may) return grpc::Status::OK;
+  *reply = refused(command.id(), may.refusal());
+  if (ports_.on_answer) ports_.on_answer(*caller, command, *reply);
+  return grpc::Status::OK;
+}
+
 Result<ControlService::Submit> ControlService::submitter(const grpc::ServerContext& context) {
   const auto caller = admit(context, "Submit");
   if (!caller) return caller.refusal();

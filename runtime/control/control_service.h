@@ -64,6 +64,7 @@ class ControlService final : public AsyncControlService {
                          grpc::ServerWriter<control::StatePart>* out) override;
   grpc::Status PinImage(grpc::ServerContext* context, const control::SubmitRequest* request,
                         PinnedImage* reply) override;
+  grpc::Status CheckRules(grpc::ServerContext* context, const control::SubmitRequest* request, Outcome* reply) override;
   grpc::Status Subscribe(grpc::ServerContext* context, const control::SubscribeRequest* request,
                          grpc::ServerWriter<control::RecordBatch>* out) override;
   grpc::Status Verify(grpc::ServerContext* context, const control::VerifyRequest* request,

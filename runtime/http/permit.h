@@ -25,6 +25,8 @@ class Permit {
 
   // The operation concerns this object, too. Its access names the object.
   virtual Result<void> ask_about(const AccessObject& /*object*/) { return {}; }
+  // The container of this operation gets this volume or network.
+  virtual Result<void> ask_to_use(const AccessObject& /*object*/) { return {}; }
   // The request also does this to its subject.
   virtual Result<void> ask_also(std::string_view /*action*/) { return {}; }
   // Rules must allow the prune and `removal`, such as "volume rm", for this object. A refusal is an access of its own.

@@ -227,6 +227,18 @@ Result<PinnedImage> ControlClient::pin_image(const Command& command) {
   return pinned;
 }
 
+Result<void> ControlClient::check_rules(const Command& command) {
+  grpc::ClientContext context;
+  control::SubmitRequest request;
+  *request.mutable_command() = command;
+  Outcome outcome;
+  const grpc::Status status = state_->stub->CheckRules(&context, request, &outcome);
+  if (status.error_code() == grpc::StatusCode::UNIMPLEMENTED) return {};  // release 0.3
+  if (!status.ok()) return state_->refusal(status);
+  if (outcome.code() == 0) return {};
+  return Refusal{static_cast<Errc>(outcome.code()), outcome.text()};
+}
+
 Result<WhyReport> ControlClient::why(const control::WhyRequest& request) {
   grpc::ClientContext context;
   WhyReport report;

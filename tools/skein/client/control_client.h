@@ -51,6 +51,7 @@ class ControlClient {
   Result<ChangeReport> diff(const control::DiffRequest& request);
   Result<ChangeReport> service_history(const control::ServiceHistoryRequest& request);
   Result<PinnedImage> pin_image(const Command& command);
+  Result<void> check_rules(const Command& command);  // forbidden: an access rule denies it
   Result<ChangeReport> changed_fields(const control::ChangedFieldsRequest& request);
   Result<void> revert(const RevertRequest& request, const std::function<bool(const RevertReply&)>& take);
   Result<std::string> swarm_init(const control::SwarmInitRequest& request);

@@ -17,6 +17,7 @@ namespace skein::cli {
 
 struct ClusterCopy::State {
   Source source;
+  ControlClient* real = nullptr;
   Rehearsal::Compare compare;
   bool takes_versions = false;
   SystemClock clock;
@@ -34,6 +35,7 @@ Result<std::unique_ptr<ClusterCopy>> ClusterCopy::take(Session& session) {
   if (!snapshot) return snapshot.refusal();
   spdlog::set_level(spdlog::level::off);  // hides the log of the copy's actors
   auto state = std::make_unique<State>();
+  state->real = session.client.get();
   state->compare = compare_by(*session.client);
   state->takes_versions = settings::is_on(snapshot->cluster().spec(), settings::kSecretsVersions);
   state->source = {LogIndex{snapshot->index()}, WallTime{snapshot->at_ns()}};
@@ -67,6 +69,7 @@ ClusterAccess ClusterCopy::access(bool compares) const {
   };
   const Rehearsal::Compare assume = [&state](const auto&...) -> Result<bool> { return !state.takes_versions; };
   const auto submit = [&state, compare = compares ? state.compare : assume](Command command) -> Result<Outcome> {
+    if (auto may = state.real->check_rules(command); !may) return may.refusal();
     if (auto known = state.rehearsal->learn_contents(command, compare); !known) return known.refusal();
     command.set_id(random_id(state.rng));
     Outcome outcome = state.rehearsal->gateway()->submit(std::move(command), {});

@@ -1,7 +1,8 @@
 // ClusterCopy: a temporary copy of the cluster's state, which answers questions and commands.
 //
-// It runs the leader's code (actors/rehearsal/rehearsal.h), so it refuses what the cluster would refuse. It lacks the
-// content of secrets and configs. Threads: one. Errors: the cluster's.
+// It runs the leader's code (actors/rehearsal/rehearsal.h), and asks the daemon's access rules about each command, so
+// it refuses what the cluster would refuse. It lacks the content of secrets and configs.
+// Threads: one. Errors: the cluster's.
 #pragma once
 #include <functional>
 #include <memory>
@@ -17,7 +18,7 @@ class ClusterCopy {
   static Result<std::unique_ptr<ClusterCopy>> take(Session& session);
   ~ClusterCopy();
   ClusterAccess access() const;  // asks the real cluster whether data equals a content; the session must still exist
-  // Asks nothing, so no difference is logged. Data counts as new if the cluster takes new versions, else as unchanged.
+  // Compares nothing, so no difference is logged. Data is new if the cluster takes new versions, else unchanged.
   ClusterAccess access_without_comparing() const;
   void read(const std::function<void(const View&)>& reader) const;
   struct Source {
