@@ -52,6 +52,11 @@ struct LocalState {
 // docs/user/backup-and-upgrade.md
 enum class RestoreKind : unsigned char { unconfirmed, drill, replace };
 
+struct BackupFile {
+  std::string path;
+  std::string key = {};  // secret; empty: the file is not sealed
+};
+
 struct RestoreOutcome {
   RestoreKind kind = RestoreKind::unconfirmed;  // a drill also if the backup's swarm turned out to work
   std::vector<std::string> working_managers;    // addresses of that swarm's managers that have a majority
@@ -97,10 +102,10 @@ class NodeControl {
   // unauthenticated: "swarm could not be unlocked: invalid key provided"; conflict: "swarm is not locked"
   virtual Result<void> unlock(const std::string& key) = 0;
   // All that makes this node a manager, written to a new file (0600) while it goes on. unavailable: it is none.
-  virtual Result<void> backup(const std::string& file) = 0;
+  virtual Result<void> backup(const BackupFile& file) = 0;
   // Becomes the only manager of a backup. `advertise_addr` may be empty: as it was. unavailable: "This node is already
   // part of a swarm. ..."; conflict: it is to replace a swarm that works.
-  virtual Result<RestoreOutcome> restore(const std::string& file, const std::string& advertise_addr,
+  virtual Result<RestoreOutcome> restore(const BackupFile& file, const std::string& advertise_addr,
                                          RestoreKind kind) = 0;
   // A worker whose managers do not answer looks for a manager of its swarm at `addr`, too.
   virtual Result<void> reconnect(const std::string& addr) = 0;

@@ -11,11 +11,14 @@
 #include <cerrno>
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <system_error>
 #include <utility>
 #include <vector>
 
+#include "events/base/unique_fd.h"
 #include "events/store/disk_file.h"
+#include "runtime/volumes/backup/sealed_file.h"
 
 namespace skein {
 namespace {
@@ -175,44 +178,101 @@ Result<void> unpack_one(archive* in, archive_entry* entry, const std::string& na
   }
 }
 
-}  // namespace
+la_ssize_t write_sealed_block(archive* out, void* writer, const void* bytes, std::size_t size) {
+  const Result<void> written = static_cast<SealedWriter*>(writer)->write({static_cast<const char*>(bytes), size});
+  if (written) return static_cast<la_ssize_t>(size);
+  archive_set_error(out, 0, "%s", written.refusal().text.c_str());
+  return -1;
+}
 
-Result<void> write_backup(const std::string& swarm_dir, JournaledLog& log, const std::string& file,
-                          const BackupFolderStep& check) {
-  if (fs::exists(file)) return Refusal{Errc::already_exists, file + " already exists"};
-  Scratch copy{swarm_dir + kPackedFrom};
-  if (!copy_manager(swarm_dir, log, copy.path)) {  // the disk of the data root may be full
-    Scratch::clear(std::exchange(copy.path, file + ".skein-parts"));
-    if (auto copied = copy_manager(swarm_dir, log, copy.path); !copied) return copied;
+Result<void> pack_folder(const std::string& folder, int fd, const BackupFile& file) {
+  std::optional<SealedWriter> sealed;  // outlives `out`, whose end may write
+  if (!file.key.empty()) {
+    Result<SealedWriter> begun = SealedWriter::begin(fd, file.key);
+    if (!begun) return begun.refusal();
+    sealed = *std::move(begun);
   }
-  const auto draft = Draft::beside(file);
-  if (!draft) return draft.refusal();
   const std::unique_ptr<archive, Free> out{archive_write_new()};
   archive_write_set_format_pax_restricted(out.get());
-  if (archive_write_open_fd(out.get(), draft->fd()) != ARCHIVE_OK) return failed(out.get(), file);
+  const int opened = sealed ? archive_write_open(out.get(), &*sealed, nullptr, write_sealed_block, nullptr)
+                            : archive_write_open_fd(out.get(), fd);
+  if (opened != ARCHIVE_OK) return failed(out.get(), file.path);
   for (const std::string& name : kBackupFiles)
-    if (auto packed = pack(out.get(), copy.path + "/" + name, name, file); !packed) return packed;
-  if (archive_write_close(out.get()) != ARCHIVE_OK) return failed(out.get(), file);
-  if (auto published = draft->publish(file); !published || !check) return published;
+    if (auto packed = pack(out.get(), (fs::path{folder} / name).string(), name, file.path); !packed) return packed;
+  if (archive_write_close(out.get()) != ARCHIVE_OK) return failed(out.get(), file.path);
+  return sealed ? sealed->finish() : Result<void>{};
+}
+
+la_ssize_t read_sealed_block(archive* /*in*/, void* reader, const void** bytes) {
+  const Result<std::string_view> piece = static_cast<SealedReader*>(reader)->next();
+  if (!piece) return -1;
+  *bytes = piece->data();
+  return static_cast<la_ssize_t>(piece->size());
+}
+
+Result<void> unpack_entries(archive* in, const std::string& file, const std::string& into) {
+  for (const std::string& name : kBackupFiles) {
+    archive_entry* entry = nullptr;
+    if (archive_read_next_header(in, &entry) != ARCHIVE_OK) return no_backup(file);
+    if (auto unpacked = unpack_one(in, entry, name, into); !unpacked)
+      return unpacked.refusal().code == Errc::invalid ? no_backup(file) : unpacked.refusal();
+  }
+  return {};
+}
+
+Refusal wrong_backup_key(const std::string& why) {
+  return {Errc::forbidden, why +
+                               "; nothing was restored. Give --key-file with the key that `skein backup` has named, by "
+                               "default ~/.config/skein/backup.key of the user who made the backup"};
+}
+
+Result<void> unpack_sealed(int fd, const BackupFile& file, const std::string& into) {
+  if (file.key.empty()) return wrong_backup_key(file.path + " is sealed, and there is no key");
+  Result<SealedReader> sealed = SealedReader::open(fd, file.key);
+  if (!sealed) return Refusal{sealed.refusal().code, file.path + " cannot be read: " + sealed.refusal().text};
+  const std::unique_ptr<archive, Free> in{archive_read_new()};
+  archive_read_support_format_tar(in.get());
+  if (archive_read_open(in.get(), &*sealed, nullptr, read_sealed_block, nullptr) == ARCHIVE_OK)
+    return unpack_entries(in.get(), file.path, into);
+  if (sealed->has_read()) return no_backup(file.path);
+  return wrong_backup_key(file.path + " was sealed with another key, or is damaged");
+}
+
+Result<void> unpack_file(const BackupFile& file, const std::string& into) {
+  const UniqueFd fd{::open(file.path.c_str(), O_RDONLY | O_CLOEXEC)};
+  if (!fd) return no_backup(file.path);
+  if (is_sealed(fd.get())) return unpack_sealed(fd.get(), file, into);
+  const std::unique_ptr<archive, Free> in{archive_read_new()};
+  archive_read_support_format_tar(in.get());
+  if (archive_read_open_fd(in.get(), fd.get(), kPieceBytes) != ARCHIVE_OK) return no_backup(file.path);
+  return unpack_entries(in.get(), file.path, into);
+}
+
+}  // namespace
+
+Result<void> write_backup(const std::string& swarm_dir, JournaledLog& log, const BackupFile& file,
+                          const BackupFolderStep& check) {
+  if (fs::exists(file.path)) return Refusal{Errc::already_exists, file.path + " already exists"};
+  Scratch copy{swarm_dir + kPackedFrom};
+  if (!copy_manager(swarm_dir, log, copy.path)) {  // the disk of the data root may be full
+    Scratch::clear(std::exchange(copy.path, file.path + ".skein-parts"));
+    if (auto copied = copy_manager(swarm_dir, log, copy.path); !copied) return copied;
+  }
+  const auto draft = Draft::beside(file.path);
+  if (!draft) return draft.refusal();
+  if (auto packed = pack_folder(copy.path, draft->fd(), file); !packed) return packed;
+  if (auto published = draft->publish(file.path); !published || !check) return published;
   return check(copy.path);
 }
 
-Result<void> unpack_backup(const std::string& file, const std::string& swarm_dir, const BackupFolderStep& prepare) {
+Result<void> unpack_backup(const BackupFile& file, const std::string& swarm_dir, const BackupFolderStep& prepare) {
   if (fs::exists(swarm_dir)) return Refusal{Errc::already_exists, swarm_dir + " already exists"};
   Scratch draft{swarm_dir + kUnpackedInto};
   Scratch::clear(draft.path);
   if (auto made = make_folders(draft.path); !made) return made;
   std::error_code error;
   fs::create_directory(draft.path + "/log", error);
-  const std::unique_ptr<archive, Free> in{archive_read_new()};
-  archive_read_support_format_tar(in.get());
-  if (archive_read_open_filename(in.get(), file.c_str(), kPieceBytes) != ARCHIVE_OK) return no_backup(file);
-  for (const std::string& name : kBackupFiles) {
-    archive_entry* entry = nullptr;
-    if (archive_read_next_header(in.get(), &entry) != ARCHIVE_OK) return no_backup(file);
-    if (auto unpacked = unpack_one(in.get(), entry, name, draft.path); !unpacked)
-      return unpacked.refusal().code == Errc::invalid ? no_backup(file) : unpacked.refusal();
-  }
+  if (auto unpacked = unpack_file(file, draft.path); !unpacked) return unpacked;
   if (auto prepared = prepare ? prepare(draft.path) : Result<void>{}; !prepared) return prepared;
   if (::rename(draft.path.c_str(), swarm_dir.c_str()) != 0)
     return Refusal{Errc::fault, "cannot rename " + draft.path + " to " + swarm_dir};

@@ -84,7 +84,7 @@ plan::EffectResult EffectRunner::perform(const plan::RoleEffect& effect, Request
   return result;
 }
 
-Result<void> EffectRunner::back_up(const std::string& file) const {
+Result<void> EffectRunner::back_up(const BackupFile& file) const {
   if (Result<void> may = plan::may_back_up(*role_.status().get()); !may) return may;
   const std::shared_ptr<const Running> manager = running();
   const std::shared_ptr<JournaledLog>& log = manager->log;
@@ -283,7 +283,7 @@ Result<void> EffectRunner::start_agent(const NodeFile& file, plan::EffectResult&
     if (Result<void> recovered = store_in(found_, parts_.executor.recover()); !recovered) return recovered;
   }
   if (Result<void> opened = store_in(agent_, AgentHalf::open(parts_, role_, kept_key_)); !opened) return opened;
-  agent_->start(file, *std::exchange(found_, std::nullopt), [this](const std::string& to) { return back_up(to); });
+  agent_->start(file, *std::exchange(found_, std::nullopt), [this](const std::string& to) { return back_up({to}); });
   running_.set({agent_, nullptr, nullptr});
   result.certificate = certified(agent_->credentials()->self);
   return {};

@@ -23,7 +23,7 @@ struct RequestArguments {
   Caller caller = {};
   std::string unlock_key = {};  // secret
   std::string addr = {};        // to advertise after a restore; of the manager to reconnect to
-  std::string backup_file = {};
+  BackupFile backup_file = {};
   RestoreOutcome restore = {};
   Command founding = {};  // secret
 };
@@ -45,8 +45,8 @@ class EffectRunner {
   plan::EffectResult perform(const plan::RoleEffect& effect, RequestArguments* arguments);
   // Do not keep the result: a log is not released while anybody has it.
   std::shared_ptr<const Running> running() const { return running_.get(); }
-  Result<void> back_up(const std::string& file) const;  // the manager
-  void interrupt() { enrollment_.interrupt(); }         // effects that wait for other nodes end, also later ones
+  Result<void> back_up(const BackupFile& file) const;  // the manager
+  void interrupt() { enrollment_.interrupt(); }        // effects that wait for other nodes end, also later ones
 
  private:
   using Kind = plan::RoleEffect::Kind;

@@ -131,12 +131,11 @@ Result<void> SwarmNode::unlock(const std::string& key) {
   return role_.ask({Asked::unlock}, &arguments).outcome;
 }
 
-Result<RestoreOutcome> SwarmNode::restore(const std::string& file, const std::string& advertise_addr,
-                                          RestoreKind kind) {
+Result<RestoreOutcome> SwarmNode::restore(const BackupFile& file, const std::string& advertise_addr, RestoreKind kind) {
   RequestArguments arguments{.addr = advertise_addr, .backup_file = file, .restore = {kind, {}}};
   if (Result<void> restored = role_.ask({Asked::restore}, &arguments).outcome; !restored)
-    return about_backup(restored.refusal(), file);
-  spdlog::info("swarm: restored from a backup, as the only manager file={:?} kind={}", file,
+    return about_backup(restored.refusal(), file.path);
+  spdlog::info("swarm: restored from a backup, as the only manager file={:?} kind={}", file.path,
                plan::name_of(mode_of(arguments.restore.kind)));
   return std::move(arguments.restore);
 }
@@ -163,7 +162,7 @@ void SwarmNode::follow_address() {
     role_.post({Asked::follow_address});
 }
 
-Result<void> SwarmNode::backup(const std::string& file) { return effects_->back_up(file); }
+Result<void> SwarmNode::backup(const BackupFile& file) { return effects_->back_up(file); }
 
 // ---- waiting -------------------------------------------------------------------------------------------------------
 

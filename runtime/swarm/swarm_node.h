@@ -41,8 +41,8 @@ class SwarmNode final : public NodeControl {
   Result<void> join(const SwarmJoin& request, const Caller& caller) override;
   Result<void> leave(bool force, const Caller& caller) override;
   Result<void> unlock(const std::string& key) override;
-  Result<void> backup(const std::string& file) override;
-  Result<RestoreOutcome> restore(const std::string& file, const std::string& advertise_addr, RestoreKind kind) override;
+  Result<void> backup(const BackupFile& file) override;
+  Result<RestoreOutcome> restore(const BackupFile& file, const std::string& advertise_addr, RestoreKind kind) override;
   Result<void> reconnect(const std::string& addr) override;
   LocalState state() const override;
   HostFacts facts() const override;

@@ -10,6 +10,7 @@ import json
 import logging
 import os
 import sys
+import tempfile
 import time
 import unittest
 
@@ -82,7 +83,9 @@ def main():
     module = importlib.import_module(name)
     loader = unittest.defaultTestLoader
     suite = loader.loadTestsFromNames(sys.argv[2:], module) if sys.argv[2:] else loader.loadTestsFromModule(module)
-    result = unittest.TextTestRunner(resultclass=_Noted, verbosity=2).run(suite)
+    with tempfile.TemporaryDirectory(prefix="skein-config-") as config:
+        os.environ["XDG_CONFIG_HOME"] = config  # `skein backup` keeps its key there
+        result = unittest.TextTestRunner(resultclass=_Noted, verbosity=2).run(suite)
     if not result.wasSuccessful():
         print(*result.lab_log.texts, sep="\n")
     for case, seconds in sorted(result.took.items(), key=lambda item: -item[1])[:5]:

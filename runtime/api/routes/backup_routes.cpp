@@ -5,17 +5,20 @@
 namespace skein {
 namespace {
 
-Result<std::string> file_of(const Request& request) {
+// The key is in a header, because the query is logged.
+Result<BackupFile> file_of(const Request& request) {
   std::string file = request.target.query.get("file");
   if (!file.starts_with('/')) return Refusal{Errc::invalid, "file must be an absolute path"};
-  return file;
+  return BackupFile{std::move(file), request.header("Skein-Backup-Key")};
 }
 
 Result<Response> back_up_to_file(const ApiContext& context, const Request& request) {
   const auto file = file_of(request);
   if (!file) return file.refusal();
+  if (file->key.empty())
+    return invalid("a backup needs a key: use the skein client of this release, or send the header Skein-Backup-Key");
   if (auto written = context.node.backup(*file); !written) return written.refusal();
-  return plain_response(200);
+  return json_response(Json{{"Sealed", true}});
 }
 
 const char* restore_kind_name(RestoreKind kind) {

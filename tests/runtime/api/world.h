@@ -75,12 +75,12 @@ class FakeNode final : public NodeControl, public LocalNetworks {
   Result<void> join(const SwarmJoin& request, const Caller& caller) override;
   Result<void> leave(bool force, const Caller& caller) override;
   Result<void> unlock(const std::string& key) override;
-  Result<void> backup(const std::string& file) override {
-    last_backup = file;
+  Result<void> backup(const BackupFile& file) override {
+    last_backup = file.path;
     return {};
   }
-  Result<RestoreOutcome> restore(const std::string& file, const std::string&, RestoreKind kind) override {
-    last_restore = file;
+  Result<RestoreOutcome> restore(const BackupFile& file, const std::string&, RestoreKind kind) override {
+    last_restore = file.path;
     return RestoreOutcome{kind, {}};
   }
   Result<void> reconnect(const std::string&) override { return {}; }

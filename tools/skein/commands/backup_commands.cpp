@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include "events/base/text_encoding.h"
+#include "tools/skein/client/backup_key.h"
 #include "tools/skein/commands/rebuild.h"
 #include "tools/skein/commands/repository_commands.h"
 #include "tools/skein/flags/typed_words.h"
@@ -20,17 +21,42 @@ std::string whole_path(const std::string& typed) {
   return std::filesystem::absolute(typed, ignored).lexically_normal().string();
 }
 
-int backup(Session& session, const std::string& typed) {
+// `typed`: the value of --key-file.
+Result<std::string> backup_key_file(const Session& session, const std::string& typed) {
+  if (typed.empty()) return default_backup_key_file(session.console);
+  return whole_path(typed);
+}
+
+int backup(Session& session, const std::string& typed, const std::string& typed_key_file) {
   const std::string file = whole_path(typed);
-  if (auto done = session.engine().post("/skein/v1/backup?file=" + percent_encode(file)); !done)
-    return session.fail(done.refusal());
-  session.console.out << file << " contains this swarm's log, keys and secrets. Store it in a safe place.\n";
+  const Result<std::string> key_file = backup_key_file(session, typed_key_file);
+  if (!key_file) return session.complain(key_file.refusal().text);
+  Result<std::string> key = read_backup_key(*key_file);
+  if (!key && key.refusal().code == Errc::not_found) {
+    key = create_backup_key(*key_file);
+    if (key)
+      session.console.err << printable(
+          "Created the key {}. Copy it now to a safe place outside this machine, apart from the backups.\n", *key_file);
+  }
+  if (!key) return session.complain(key.refusal().text);
+  const auto done = session.engine().ask(
+      {.method = "POST", .path = "/skein/v1/backup?file=" + percent_encode(file), .backup_key = *key});
+  if (!done) return session.fail(done.refusal());
+  if (done->is_object())
+    session.console.out << printable(
+        "{} contains this swarm's log, keys and secrets. It is sealed, and cannot be restored without the key {}.\n",
+        file, *key_file);
+  else
+    session.console.out << printable(
+        "{} contains this swarm's log, keys and secrets. This daemon is too old to seal it: store it in a safe "
+        "place.\n",
+        file);
   name_what_a_file_lacks(session);
   return kDone;
 }
 
 struct RestoreFlags {
-  std::string file, address;
+  std::string file, address, key_file;
   bool drill = false, replace = false;
   RepositoryRestore from;
 };
@@ -62,9 +88,14 @@ void explain_restore(Output& out, const Json& outcome, bool keeps_nodes) {
 // `is_open` is set if the node is restored, and not locked.
 int restore(Session& session, const RestoreFlags& flags, bool& is_open) {
   const std::string kind = flags.drill ? "/drill" : flags.replace ? "/replace" : "";
+  const Result<std::string> key_file = backup_key_file(session, flags.key_file);
+  const Result<std::string> key = key_file ? read_backup_key(*key_file) : key_file;
+  if (!key && !flags.key_file.empty()) return session.complain(key.refusal().text);  // else the file may need none
   const auto outcome =
-      session.engine().post("/skein/v1/restore" + kind + "?file=" + percent_encode(whole_path(flags.file)) +
-                            "&advertise-addr=" + percent_encode(flags.address));
+      session.engine().ask({.method = "POST",
+                            .path = "/skein/v1/restore" + kind + "?file=" + percent_encode(whole_path(flags.file)) +
+                                    "&advertise-addr=" + percent_encode(flags.address),
+                            .backup_key = key ? *key : ""});
   if (!outcome) return session.fail(outcome.refusal());
   const auto info = session.engine().get("/info");
   if (!info) return session.fail(info.refusal());
@@ -94,7 +125,7 @@ int check_restored_log(Session& session) {
 }
 
 struct BackupFlags {
-  std::string file;
+  std::string file, key_file;
   bool now = false, status = false;
 };
 
@@ -102,7 +133,7 @@ int run_backup_command(Session& session, const BackupFlags& flags) {
   if (flags.now) return back_up_now(session);
   if (flags.status) return show_backup_status(session);
   if (flags.file.empty()) return session.misuse("a file is required, or --now or --status");
-  return backup(session, flags.file);
+  return backup(session, flags.file, flags.key_file);
 }
 
 int run_restore_command(Session& session, RestoreFlags flags) {
@@ -125,12 +156,17 @@ int run_restore_command(Session& session, RestoreFlags flags) {
 
 void add_backup_commands(CLI::App& app, Session& session) {
   const auto asked = std::make_shared<BackupFlags>();
-  CLI::App* out = app.add_subcommand("backup", "Write the log, keys and identity of this manager to a new file");
+  CLI::App* out =
+      app.add_subcommand("backup", "Write the log, keys and identity of this manager to a new, sealed file");
   CLI::Option* file = out->add_option("file", asked->file);
   CLI::Option* now =
       out->add_flag("--now", asked->now, "Back up the cluster and its volumes to the repository instead");
   now->excludes(file);
   out->add_flag("--status", asked->status, "Show the last backups to the repository")->excludes(file)->excludes(now);
+  out->add_option("--key-file", asked->key_file,
+                  "Key that seals the file; made if missing (default: ~/.config/skein/backup.key)")
+      ->needs(file)
+      ->check(check_not_empty);
   out->callback([=, &session] { session.action = [=, &session] { return run_backup_command(session, *asked); }; });
   CLI::App* in = app.add_subcommand("restore", "Restore this node as a manager from a backup");
   const auto flags = std::make_shared<RestoreFlags>();
@@ -149,6 +185,9 @@ void add_backup_commands(CLI::App& app, Session& session) {
   in->add_flag("--keep-nodes", flags->from.keep_nodes, "With --with-data: other nodes of the backup will come back")
       ->needs(data)
       ->excludes(drill);
+  in->add_option("--key-file", flags->key_file, "Key that has sealed the file (default: ~/.config/skein/backup.key)")
+      ->excludes(repository)
+      ->check(check_not_empty);
   in->add_option("file", flags->file)->excludes(repository);
   in->callback([=, &session] { session.action = [=, &session] { return run_restore_command(session, *flags); }; });
 }

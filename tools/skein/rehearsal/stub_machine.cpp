@@ -95,8 +95,8 @@ class StandInNode final : public NodeControl, public LocalNetworks {
   Result<void> join(const SwarmJoin&, const Caller&) override { return kRefused; }
   Result<void> leave(bool, const Caller&) override { return kRefused; }
   Result<void> unlock(const std::string&) override { return kRefused; }
-  Result<void> backup(const std::string&) override { return kRefused; }
-  Result<RestoreOutcome> restore(const std::string&, const std::string&, RestoreKind) override { return kRefused; }
+  Result<void> backup(const BackupFile&) override { return kRefused; }
+  Result<RestoreOutcome> restore(const BackupFile&, const std::string&, RestoreKind) override { return kRefused; }
   Result<void> reconnect(const std::string&) override { return kRefused; }
   LocalState state() const override { return state_; }
   HostFacts facts() const override { return {}; }
