@@ -23,12 +23,19 @@ Result<void> outcome(int done, const char* name) {
   return Refusal{Errc::fault, std::string{"cannot create "} + name + ": " + why};
 }
 
+// crun up to 1.27 follows a link at /dev, and creates its devices on the node (CVE-2026-47766).
+Result<void> make_dev_a_folder(int root) {
+  if (::unlinkat(root, "dev", 0) != 0) return outcome(errno == EISDIR || errno == ENOENT ? 0 : -1, "/dev");
+  return outcome(::mkdirat(root, "dev", 0755), "/dev");
+}
+
 }  // namespace
 
 Result<void> add_docker_files(const std::string& root) {
   const UniqueFd top = open_in_root(root, "/", O_PATH | O_DIRECTORY);
   const UniqueFd mark{::openat(top.get(), kMarkFile, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0755)};
   if (auto made = outcome(mark.get(), kMarkFile); !made) return made;
+  if (auto plain = make_dev_a_folder(top.get()); !plain) return plain;
   if (auto made = make_dirs_in_root(root, "/etc", 0, 0); !made) return made;
   const UniqueFd etc = open_in_root(root, "/etc", O_PATH | O_DIRECTORY);
   return outcome(::symlinkat(kMountsFile, etc.get(), "mtab"), "/etc/mtab");

@@ -9,7 +9,7 @@
 
 namespace skein {
 
-// `root`: of the container, mounted. What the image has stays.
+// `root`: of the container, mounted. What the image has stays, except a /dev that is no folder.
 Result<void> add_docker_files(const std::string& root);
 // `changed`: the folder with the changes of the container; `path`: absolute inside of the container.
 bool is_docker_file(const std::string& changed, const std::string& path);
