@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
+#include <ranges>
 #include <utility>
 
 #include "events/base/boot_id.h"
@@ -11,12 +12,14 @@
 #include "netmesh/kernel/nft.h"
 #include "netmesh/kernel/sysctl.h"
 #include "netmesh/plan/rules/iptables_edits.h"
+#include "netmesh/plan/rules/relay_rules.h"
 
 namespace skein::mesh {
 namespace {
 
 constexpr char kIpForward[] = "net.ipv4.ip_forward";
 constexpr char kIptables[] = "iptables";
+constexpr char kIp6tables[] = "ip6tables";
 constexpr char kPolicyWord[] = "policy";
 constexpr std::chrono::seconds kShortestListingPause{2};  // while rules change all the time
 constexpr std::chrono::steady_clock::time_point kNoTime{};
@@ -89,6 +92,8 @@ bool HostFirewall::may_create_user_chain(const std::string& listing) {
 Result<void> HostFirewall::update_default(bool is_off) {
   const auto listing = list(kIptables);
   if (!listing) return listing.refusal();
+  relay_rules_ = rules_for_ipv6_clients(*listing, bridges_);
+  is_relay_due_ = true;
   if (allows_routing_ && note_.set_policy) {
     if (auto accepted = edit(kIptables, accept_policy_edit()); !accepted) return accepted;
     save({});
@@ -110,6 +115,7 @@ Result<void> HostFirewall::update_default(bool is_off) {
 Result<void> HostFirewall::update_other(const std::string& program) {
   const auto listing = list(program);
   if (!listing) return unless(Errc::not_found, listing.refusal());
+  if (relay_rules_.empty()) relay_rules_ = rules_for_ipv6_clients(*listing, bridges_);
   const bool is_used = has_drop_policy(*listing) || has_foreign_rules(*listing) || has_own_chain(*listing) ||
                        listing->find("\n-N ") != std::string::npos;
   WantedFilter wanted{bridges_};
@@ -141,6 +147,25 @@ Transit HostFirewall::update(const std::vector<std::string>& bridges) {
   return has_iptables_ ? Transit::dropped_by_iptables : Transit::dropped_by_own_table;
 }
 
+// Without rules in either chain DOCKER-USER, a change of the ports runs no program.
+bool HostFirewall::guard_relays(const BackendsByPort& ports) {
+  const std::vector<PortKey> keys{std::from_range, std::views::keys(ports)};
+  const bool has_other_ports = std::exchange(relayed_, keys) != keys;
+  if (ports.empty() && !guards_relays_) return true;
+  if (!std::exchange(is_relay_due_, false) && !(has_other_ports && (guards_relays_ || !may_relay_))) return may_relay_;
+  const Result<std::string> listing = list(kIp6tables);
+  const std::string edits = listing ? relay_edits(*listing, relay_rules_, ports) : "";
+  const bool is_applied = listing && edits == relay_edits_ && has_relay_rules(*listing);
+  const Result<void> done = !listing ? listing.refusal() : is_applied ? Result<void>{} : edit(kIp6tables, edits);
+  relay_edits_ = done ? edits : "";
+  guards_relays_ = listing && !ports.empty() && (!relay_rules_.empty() || !rules_in(*listing, kUserChain).empty());
+  is_relay_due_ = ports.empty();
+  if (const bool may = done || (relay_rules_.empty() && !guards_relays_); std::exchange(may_relay_, may) && !may)
+    spdlog::warn("firewall: cannot update ip6tables; published ports are closed to IPv6 clients error={:?}",
+                 done.refusal().text);
+  return may_relay_;
+}
+
 bool HostFirewall::has_changed() const {
   if (version_ != rules_version()) return true;
   if (const auto due = user_chain_due_.load(); due != kNoTime && std::chrono::steady_clock::now() >= due) return true;
@@ -159,6 +184,11 @@ Result<void> HostFirewall::clear() {
   }
   save({});
   bridges_.clear();
+  if (const auto six = list(kIp6tables)) {
+    if (auto removed = edit(kIp6tables, relay_removal(*six)); !removed) return removed;
+    if (auto removed = edit(kIp6tables, filter_removal(*six)); !removed) return removed;
+  }
+  guards_relays_ = false;
   std::vector<std::string> programs = other_programs();
   programs.emplace_back(kIptables);
   for (const std::string& program : programs) {

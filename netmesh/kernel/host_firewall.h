@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "events/base/result.h"
+#include "netmesh/plan/rules/node_rules.h"
 #include "netmesh/plan/seen.h"
 
 namespace skein::mesh {
@@ -28,6 +29,9 @@ class HostFirewall {
 
   // Call it before ip_forward is switched on. It runs iptables only if something has changed, or after 25 s.
   Transit update(const std::vector<std::string>& bridges);
+  // Makes DOCKER-USER hold for these ports (relay_rules.h). Call it after update(), and before they are opened.
+  // False: it has rules that cannot be applied, so the ports must stay closed.
+  bool guard_relays(const BackendsByPort& ports);
   // Whether others have changed rules of nftables since iptables was last read. iptables-legacy does not tell of
   // changes: while it is in use, this is true 25 s after each reading.
   bool has_changed() const;
@@ -54,6 +58,10 @@ class HostFirewall {
   const RunProgram run_;
   Note note_;
   std::vector<std::string> bridges_;
+  std::vector<std::string> relay_rules_;  // from the last listings
+  std::vector<PortKey> relayed_;          // as guard_relays() last got them
+  std::string relay_edits_;               // last applied
+  bool is_relay_due_ = true, guards_relays_ = false, may_relay_ = true;
   bool has_iptables_ = false;  // it has worked since the start
   bool has_physdev_ = true;    // until a rule with this match is refused
   std::string problem_;        // last logged

@@ -269,7 +269,10 @@ void KernelPlane::leave_sandboxes(const WantedNetwork& wanted, const mesh::Plan&
 std::vector<std::string> KernelPlane::update_proxy(const WantedNetwork& wanted, const mesh::NetworkIndex& index,
                                                    const mesh::Seen& seen, mesh::Plan& plan) {
   mesh::WantedProxy served;
-  served.ports = plan.relayed;
+  if (state_->firewall.guard_relays(plan.relayed))
+    served.ports = plan.relayed;
+  else
+    state_->proxy.close_others({});
   std::vector<std::string> problems, told_by_the_plan;
   const mesh::BridgeNetworks own = mesh::bridge_networks(wanted.own, told_by_the_plan);
   for (const WantedSandbox& sandbox : wanted.sandboxes) {

@@ -14,6 +14,7 @@ JSON_DEPTH = "JsonLimits::depth"
 # What bounds the depth.
 RECURSION: Dict[str, Dict[str, str]] = {
     "runtime/containers/files/volume_mount.cpp": {"is_without_mounts": "kFilesLookedAtMax"},
+    "netmesh/plan/rules/relay_rules.cpp": {"may_drop": "kUserChainDepthMax"},
     "actors/agent/node_volumes.cpp": {"step_move follow_port": "each calls itself only from a later message"},
     "actors/leader/desire_order.cpp": {"ask_for_desire": "it calls itself only from the reply to a later message"},
     "actors/manager/view_actor.cpp": {"take_snapshot_step": "it calls itself only from a later message"},

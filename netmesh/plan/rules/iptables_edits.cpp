@@ -12,24 +12,8 @@ namespace {
 
 using IptablesRules = std::vector<std::string>;
 
-constexpr char kOwnChain[] = "SKEIN-FORWARD";
 constexpr char kOwnJump[] = "-j SKEIN-FORWARD";
-constexpr char kUserChain[] = "DOCKER-USER";
 constexpr char kUserJump[] = "-j DOCKER-USER";
-
-bool has_chain(const std::string& listing, const char* chain) {
-  return listing.find(fmt::format("\n-N {}\n", chain)) != std::string::npos;
-}
-
-// Without "-A <chain> ".
-IptablesRules rules_in(const std::string& listing, const char* chain) {
-  const std::string start = fmt::format("-A {} ", chain);
-  IptablesRules rules;
-  std::istringstream lines{listing};
-  for (std::string line; std::getline(lines, line);)
-    if (line.starts_with(start)) rules.push_back(line.substr(start.size()));
-  return rules;
-}
 
 // iptables-restore gives other characters a meaning.
 bool is_plain_name(const std::string& link) {
@@ -93,9 +77,22 @@ std::string chain_removal(const std::string& listing, const char* chain) {
   return edits + fmt::format("-F {0}\n-X {0}\n", chain);
 }
 
-std::string transaction(const std::string& edits) { return edits.empty() ? "" : "*filter\n" + edits + "COMMIT\n"; }
-
 }  // namespace
+
+bool has_chain(const std::string& listing, const char* chain) {
+  return listing.find(fmt::format("\n-N {}\n", chain)) != std::string::npos;
+}
+
+IptablesRules rules_in(const std::string& listing, const char* chain) {
+  const std::string start = fmt::format("-A {} ", chain);
+  IptablesRules rules;
+  std::istringstream lines{listing};
+  for (std::string line; std::getline(lines, line);)
+    if (line.starts_with(start)) rules.push_back(line.substr(start.size()));
+  return rules;
+}
+
+std::string transaction(const std::string& edits) { return edits.empty() ? "" : "*filter\n" + edits + "COMMIT\n"; }
 
 bool has_user_chain(const std::string& listing) { return has_chain(listing, kUserChain); }
 

@@ -11,6 +11,9 @@
 
 namespace skein::mesh {
 
+inline constexpr char kOwnChain[] = "SKEIN-FORWARD";
+inline constexpr char kUserChain[] = "DOCKER-USER";
+
 struct WantedFilter {
   std::vector<std::string> bridges;
   bool sets_drop_policy = false;
@@ -24,6 +27,10 @@ std::string filter_edits(const std::string& listing, const WantedFilter& wanted)
 std::string filter_removal(const std::string& listing);
 std::string accept_policy_edit();
 
+std::string transaction(const std::string& edits);  // on the table `filter`
+
+bool has_chain(const std::string& listing, const char* chain);
+std::vector<std::string> rules_in(const std::string& listing, const char* chain);  // without "-A <chain> "
 bool has_own_chain(const std::string& listing);
 bool has_drop_policy(const std::string& listing);
 bool has_foreign_rules(const std::string& listing);  // in FORWARD or DOCKER-USER
