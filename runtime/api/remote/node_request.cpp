@@ -8,6 +8,7 @@
 #include <cerrno>
 
 #include "runtime/api/remote/node_connection.h"
+#include "runtime/containers/files/copied_entries.h"
 #include "runtime/http/response_reader.h"
 #include "runtime/input/json_text.h"
 
@@ -65,6 +66,18 @@ class NodeExchange {
       if (!*came) out.wait(node_->fd(), NodeWait{-1});
     }
     return Refusal{Errc::unavailable, "the daemon is stopping, or the client has left"};
+  }
+  // 0: the end of the body.
+  Result<std::size_t> read_stream(OutStream& out, char* into, std::size_t size_max) {
+    while (body_.empty() && !reader_.is_done()) {
+      if (out.gone()) return Refusal{Errc::unavailable, "the daemon is stopping, or the client has left"};
+      const Result<bool> came = receive(NodeWait{0});
+      if (!came) return came.refusal();
+      if (!*came) out.wait(node_->fd(), NodeWait{-1});
+    }
+    const std::size_t count = body_.copy(into, size_max);
+    body_.erase(0, count);
+    return count;
   }
   Result<void> relay_both_ways(Duplex& client) {
     bool client_sends = true;
@@ -163,6 +176,8 @@ Result<Response> forward_to_node(const Forwarding& forwarding, const Request& re
   if (!done) return done.refusal();
   const ResponseReader& answer = exchange->answer();
   Response response = plain_response(answer.status(), {}, answer.header("Content-Type"));
+  const bool is_archive = forwarding.copied_path && answer.status() < 400;
+  if (is_archive && answer.status() != 200) return exchange->failure("its answer is no archive");
   if (answer.status() == 101) {
     response.status = 200;
     response.upgrade = [exchange, on_broken = forwarding.on_broken](Duplex& client) {
@@ -173,7 +188,12 @@ Result<Response> forward_to_node(const Forwarding& forwarding, const Request& re
   }
   if (std::string stat = answer.header(kPathStatHeader); !stat.empty())
     response.headers.emplace_back(kPathStatHeader, std::move(stat));
-  if (answer.is_chunked())
+  if (is_archive)
+    response.stream = [exchange, path = *forwarding.copied_path](OutStream& out) {
+      const auto source = [&](char* into, std::size_t size_max) { return exchange->read_stream(out, into, size_max); };
+      return pass_copied_archive(path, source, [&out](std::string_view bytes) { return out.write(bytes); });
+    };
+  else if (answer.is_chunked())
     response.stream = [exchange](OutStream& out) { return exchange->relay_stream(out); };
   else
     response.body = std::move(exchange->body());

@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <string>
 
 #include "actors/ports/gateway.h"
@@ -26,6 +27,7 @@ struct Forwarding {
   Body body = Body::none;
   // Called before the client's upgraded connection is closed, if the one to the node has failed. May be empty.
   std::function<void(const Refusal&)> on_broken = {};
+  std::optional<std::string> copied_path = {};  // the answer must be an archive of only this (copied_entries.h)
 };
 // The node's answer, also if that is a refusal. A stream or an upgraded connection stays one.
 Result<Response> forward_to_node(const Forwarding& forwarding, const Request& request, const Caller& caller);

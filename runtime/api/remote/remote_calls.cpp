@@ -107,6 +107,8 @@ Result<Response> RemoteCalls::forward(const Operation& operation, const Request&
   Forwarding forwarding{*gateway, container.task->node_id(), container.task->id(),
                         target_at_node(operation, request, id), operation.body};
   if (is_exec(operation)) forwarding.on_broken = [this, typed](const Refusal& why) { note_broken(typed, why); };
+  if (operation.action == "container cp" && request.method == "GET")
+    forwarding.copied_path = request.target.query.get("path");
   Result<Response> response = forward_to_node(forwarding, request, caller_of(request));
   if (!response) {
     // After a 404, `docker inspect` goes on and shows the task of that name.

@@ -16,6 +16,7 @@
 
 #include "events/base/check.h"
 #include "runtime/containers/files/root_fs.h"
+#include "runtime/images/archive/tar_reader.h"
 
 namespace skein {
 namespace {
@@ -213,6 +214,19 @@ Result<void> ArchivePacker::copy(int file, const std::string& shown) {
     if (written < 0) return broken("the reader has disconnected");
     if (written < count || count == 0) return {};
   }
+}
+
+Result<void> ArchivePacker::add_read(struct archive_entry* entry, images::TarReader& reader) {
+  const std::string name = images::entry_path(entry), target = images::entry_link_target(entry);
+  if (::archive_entry_sparse_count(entry) > 0) return invalid("an entry of the archive has holes");
+  const bool is_hard_link = images::entry_is_hard_link(entry);
+  ::archive_entry_copy_pathname(entry, name.c_str());
+  ::archive_entry_copy_hardlink(entry, is_hard_link ? target.c_str() : nullptr);
+  if (!is_hard_link && !target.empty()) ::archive_entry_copy_symlink(entry, target.c_str());
+  if (const TextLocale names; ::archive_write_header(archive_, entry) < ARCHIVE_WARN) return broken(name);
+  return reader.data([&](const char* bytes, std::size_t size, std::int64_t) {
+    return ::archive_write_data(archive_, bytes, size) < 0 ? broken(name) : Result<void>{};
+  });
 }
 
 Result<void> ArchivePacker::finish() {

@@ -20,9 +20,14 @@
 #include "events/base/unique_fd.h"
 
 struct archive;
+struct archive_entry;
 struct stat;
 
 namespace skein {
+
+namespace images {
+class TarReader;
+}
 
 class ArchivePacker {
  public:
@@ -44,6 +49,7 @@ class ArchivePacker {
   Result<void> add(int folder, const std::string& name, const std::string& shown);
   // Adds the content of the directory without the directory itself.
   Result<void> add_content(int folder);
+  Result<void> add_read(struct archive_entry* entry, images::TarReader& reader);  // its current one, without holes
   Result<void> finish();
 
  private:

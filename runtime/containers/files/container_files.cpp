@@ -23,15 +23,6 @@ Refusal not_there(const std::string& path) {
   return {Errc::not_found, "Could not find the file " + path + " in container"};
 }
 
-// "/a/b/" gives "b"; "/a/b/." gives ".", which stands for the content. "/" is itself, and "./" is its content.
-std::string last_part(const std::string& path) {
-  const fs::path typed{path};
-  if (typed.filename() == ".") return ".";
-  const auto whole = (fs::path{"/"} / typed / "").lexically_normal().parent_path();
-  if (whole.has_relative_path()) return whole.filename().string();
-  return path.find_first_not_of('/') == std::string::npos ? "/" : ".";
-}
-
 // Refuses with Docker's text for each of the two reasons.
 Result<void> check_writable(const std::string& root, const UniqueFd& folder) {
   struct statvfs info = {};
@@ -47,11 +38,19 @@ Result<void> check_writable(const std::string& root, const UniqueFd& folder) {
 
 }  // namespace
 
+std::string name_in_archive(const std::string& path) {
+  const fs::path typed{path};
+  if (typed.filename() == ".") return ".";
+  const auto whole = (fs::path{"/"} / typed / "").lexically_normal().parent_path();
+  if (whole.has_relative_path()) return whole.filename().string();
+  return path.find_first_not_of('/') == std::string::npos ? "/" : ".";
+}
+
 Result<PathStat> stat_path(const std::string& root, const std::string& path) {
   const auto fd = open_in_root(root, path, O_PATH | O_NOFOLLOW);
   struct stat info = {};
   if (!fd || ::fstat(fd.get(), &info) != 0) return not_there(path);
-  PathStat out{last_part(path),
+  PathStat out{name_in_archive(path),
                static_cast<std::uint64_t>(info.st_size),
                info.st_mode,
                {info.st_mtim.tv_sec * 1'000'000'000 + info.st_mtim.tv_nsec},
@@ -62,7 +61,7 @@ Result<PathStat> stat_path(const std::string& root, const std::string& path) {
 
 Result<void> read_files(const std::string& root, const std::string& path, const ArchivePacker::Sink& sink,
                         const std::function<Result<void>()>& check) {
-  const auto name = last_part(path);
+  const auto name = name_in_archive(path);
   const auto typed = fs::path{path}.filename();
   // "b/" and "b/." refer to the directory, even through symbolic links; "b" refers to the link itself.
   const bool folder_itself = typed.empty() || typed == "." || typed == "..";

@@ -25,6 +25,8 @@ struct PathStat {
   std::string link_target;  // of a symbolic link: where it leads in the end, absolute
 };
 
+// "/a/b/" gives "b"; "/a/b/." gives ".", which stands for the content. "/" is itself, and "./" is its content.
+std::string name_in_archive(const std::string& path);
 Result<PathStat> stat_path(const std::string& root, const std::string& path);
 // One entry named as the path's last part, with everything below it; of "dir/." only what is in the directory. `sink`
 // returns false when nobody reads any more. If `check` refuses, the archive gets no end.

@@ -14,6 +14,7 @@
 #include "events/base/text_encoding.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/containers/files/archive_packer.h"
+#include "runtime/containers/files/copied_entries.h"
 #include "runtime/images/archive/tar_reader.h"
 #include "runtime/images/store/layer_writer.h"
 #include "runtime/input/json_text.h"
@@ -77,7 +78,7 @@ void rename_top(struct archive_entry* entry, const std::string& name) {
   ::archive_entry_set_pathname(entry, renamed(path).c_str());
 }
 
-Result<void> unpack(ByteQueue& queue, const CopyPlan& plan, const CopyOptions& options) {
+Result<void> unpack(ByteQueue& queue, CopiedEntries asked, const CopyPlan& plan, const CopyOptions& options) {
   images::OverRules rules{.keep_kinds = true, .shown = plan.folder};
   if (!options.keep_owners) rules.owner = {::geteuid(), ::getegid()};
   auto writer = images::LayerWriter::over(plan.folder, std::move(rules));
@@ -87,6 +88,7 @@ Result<void> unpack(ByteQueue& queue, const CopyPlan& plan, const CopyOptions& o
     const auto entry = reader.next();
     if (!entry) return entry.refusal();
     if (*entry == nullptr) return writer->finish();
+    if (auto is_asked = asked.check(*entry); !is_asked) return is_asked;
     if (!plan.name.empty()) rename_top(*entry, plan.name);
     if (auto written = writer->write(*entry, reader); !written) return written;
   }
@@ -143,7 +145,7 @@ Result<std::int64_t> copy_out(Session& session, const ContainerPath& from, const
     queue.end(bool{done});
     return done;
   });
-  const auto unpacked = unpack(queue, *plan, options);
+  const auto unpacked = unpack(queue, CopiedEntries{source->end.path}, *plan, options);
   if (unpacked) drain(queue);
   queue.abandon();
   if (const auto done = downloaded.get(); !done) return done.refusal();
