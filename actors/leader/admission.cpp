@@ -6,6 +6,7 @@
 
 #include "actors/plan/network/attachments.h"
 #include "events/domain/access.h"
+#include "events/domain/erasure.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/object_limits.h"
 #include "events/domain/spec/route_labels.h"
@@ -26,6 +27,7 @@ typename Map::mapped_type find_or_null(const Map& map, std::string_view id) {
 Admission::Admission(const LeaderSeed& seed)
     : cluster_{seed.cluster},
       access_tokens_{seed.access_tokens},
+      erasures_{seed.erasures},
       log_level_{seed.log_level},
       nodes_{std::make_shared<const NodeTable>(seed.nodes)},
       node_count_{seed.nodes.size()},
@@ -69,6 +71,19 @@ bool Admission::follow_tokens(const Event& event) {
   if (!event.has_access_token_created() && !event.has_access_token_removed()) return false;
   access::evolve(access_tokens_, event);
   return true;
+}
+
+bool Admission::follow_erasures(const Event& event, const Record& record) {
+  if (!event.has_values_erased() && !event.has_node_described() && !event.has_node_removed()) return false;
+  const int orders = erasures_.outputs_size();
+  erasure::evolve(erasures_, event, {record.index(), record.at_ns()});
+  return erasures_.outputs_size() != orders;
+}
+
+google::protobuf::RepeatedPtrField<OutputErasure> Admission::output_erasures() const {
+  auto orders = erasures_.outputs();
+  for (OutputErasure& order : orders) order.clear_nodes();
+  return orders;
 }
 
 void Admission::follow_node(const Change& change) {

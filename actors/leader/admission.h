@@ -32,9 +32,9 @@ class Admission {
 
   const ClusterPtr& cluster() const { return cluster_; }  // null: there is none yet
   const std::vector<AccessToken>& access_tokens() const { return access_tokens_; }
-  const Erasures& erasures() const { return erasures_; }
-  bool follow_tokens(const Event& event);      // true: it has changed them
-  bool follow_erasures(const Record& record);  // true: the nodes have another OutputErasure to carry out
+  google::protobuf::RepeatedPtrField<OutputErasure> output_erasures() const;  // for the nodes
+  bool follow_tokens(const Event& event);                                     // true: it has changed them
+  bool follow_erasures(const Event& event, const Record& record);             // true: output_erasures() has changed
   void follow_log_level(const Event& event);
   std::uint32_t log_level() const { return log_level_; }
   // Refused: the node's release cannot read the log, so its daemon would end if it became a manager.

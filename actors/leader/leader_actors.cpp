@@ -215,6 +215,7 @@ void LeaderActors::tell_nodes() {
     facts.news.set_root_ca_cert_pem(trusted_roots(*cluster));
     facts.news.set_cert_issuer_public_key(cluster->root_rotation().tls().cert_issuer_public_key());
     for (const AccessToken& token : admission_.access_tokens()) *facts.news.add_access_tokens() = token;
+    *facts.news.mutable_output_erasures() = admission_.output_erasures();
     if (cluster->spec().dispatcher_heartbeat_ns() > 0) facts.heartbeat_ns = cluster->spec().dispatcher_heartbeat_ns();
     facts.default_log = cluster->spec().default_log_driver();
     *facts.news.mutable_image_retention() = tags::image_retention(*cluster);
@@ -374,7 +375,7 @@ void LeaderActors::follow(const FoldedRecord& record) {
   index_ = record.record->index();
   for (const FoldedChange& change : record.changes) follow(change);
   for (const Event& event : record.record->events()) {
-    if (admission_.follow_tokens(event)) tell_nodes();
+    if (admission_.follow_tokens(event) || admission_.follow_erasures(event, *record.record)) tell_nodes();
     admission_.follow_log_level(event);
     if (const VolumeLeftBehind& left = event.volume_left_behind(); event.has_volume_left_behind())
       spdlog::warn("volumes: data is left behind volume={:?} service={} node={:?}", left.volume(), left.service(),

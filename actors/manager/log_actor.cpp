@@ -252,7 +252,8 @@ void propose(LogSelf self, const Propose& propose, Append append) {
   for (Event& event : propose.decision->events) draft.add_events()->Swap(&event);
   if (has_values(draft)) {
     create_value_key(self);
-    state.values.hide(draft, *state.rng);
+    const bool by_field = state.values.hides() && reach_log_level(self, kValuesByFieldLevel);
+    state.values.hide(draft, *state.rng, by_field ? ValueEdition::by_field : ValueEdition::first);
   }
   const Result<raft::Proposed> proposed = append(std::move(draft));
   if (!proposed) return refuse(self, propose, proposed.refusal().code, proposed.refusal().text);

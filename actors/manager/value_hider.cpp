@@ -39,8 +39,8 @@ void ValueHider::create_key(raft::Raft& raft, PayloadAttacher& payloads, const D
   key_ = key.data();
 }
 
-void ValueHider::hide(Record& draft, Rng& rng) const {
-  if (is_on_ && !key_.empty()) add_value_digests(draft, key_, rng);
+void ValueHider::hide(Record& draft, Rng& rng, ValueEdition edition) const {
+  if (hides()) add_value_digests(draft, key_, rng, edition);
 }
 
 }  // namespace skein

@@ -20,7 +20,8 @@ class ValueHider {
   bool lacks_key() const { return is_on_ && key_.empty(); }
   // Proposes ValueKeyCreated; if Raft refuses, the key is still missing. REQUIRES kHiddenValuesLevel.
   void create_key(raft::Raft& raft, PayloadAttacher& payloads, const DecideContext& context);
-  void hide(Record& draft, Rng& rng) const;  // does nothing without a key
+  bool hides() const { return is_on_ && !key_.empty(); }
+  void hide(Record& draft, Rng& rng, ValueEdition edition = ValueEdition::by_field) const;  // only if hides()
 
  private:
   bool is_on_ = false;

@@ -76,6 +76,7 @@ std::shared_ptr<const LeaderSeed> seed_of(ViewSelf self, Term term) {
   for (RememberedCommand& report : self->state.accesses.all()) seed->commands.push_back(std::move(report));
   seed->removed_nodes = view.removed_nodes();
   seed->access_tokens = view.access_tokens();
+  seed->erasures = view.erasures();
   seed->problems = view.problems();
   for (const ServicePtr& service : seed->services)
     if (const ServiceImages* images = view.images_of(service->id())) seed->service_images.push_back(*images);

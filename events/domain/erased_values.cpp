@@ -1,39 +1,8 @@
 #include "events/domain/erased_values.h"
 
+#include <string>
+
 namespace skein {
-namespace {
-
-// A mistyped one, such as "PASSWORD: secret", is a value as a whole.
-void visit_variable(std::string& entry, std::string_view owner, const ValueVisitor& visit) {
-  const std::string_view name = std::string_view{entry}.substr(0, entry.find('='));
-  if (name.find_first_of(" \t:@/") != std::string_view::npos)
-    visit({owner, {}, entry});
-  else if (name.size() < entry.size())
-    visit({owner, name, entry, name.size() + 1});
-}
-
-void visit_container(ContainerSpec& spec, std::string_view owner, const ValueVisitor& visit) {
-  for (std::string& word : *spec.mutable_command()) visit({owner, {}, word});
-  for (std::string& word : *spec.mutable_args()) visit({owner, {}, word});
-  for (std::string& entry : *spec.mutable_env()) visit_variable(entry, owner, visit);
-  for (Mount& mount : *spec.mutable_mounts()) visit_values(*mount.mutable_volume_options(), owner, visit);
-  for (int word = 1; word < spec.healthcheck().test_size(); ++word)  // the first is CMD, CMD-SHELL or NONE
-    visit({owner, {}, *spec.mutable_healthcheck()->mutable_test(word)});
-}
-
-}  // namespace
-
-void visit_values(google::protobuf::RepeatedPtrField<Label>& options, std::string_view owner,
-                  const ValueVisitor& visit) {
-  for (Label& option : options) visit({owner, option.key(), *option.mutable_value()});
-}
-
-// The checks keep absent messages absent: setting one would change the bytes of the record.
-void visit_values(ServiceSpec& spec, const ValueVisitor& visit) {
-  if (spec.task().has_container()) visit_container(*spec.mutable_task()->mutable_container(), spec.name(), visit);
-  if (spec.task().has_log_driver())
-    visit_values(*spec.mutable_task()->mutable_log_driver()->mutable_options(), spec.name(), visit);
-}
 
 Result<void> check_not_erased(const ServiceSpec& spec) {
   if (!has_erased_values(spec)) return {};
@@ -42,20 +11,41 @@ Result<void> check_not_erased(const ServiceSpec& spec) {
                                                 "), so it cannot run again; set the wanted values by an update"};
 }
 
-bool erase_values(ServiceSpec& spec, std::uint64_t by) {
+// Accesses come in batches of one caller, and belong to no object.
+bool can_be_erased(const Record& record) {
+  const std::string* object = nullptr;
+  for (const Event& event : record.events()) {
+    if (event.has_access_logged() || count_values(event, edition_of(record)) == 0) continue;
+    if (object != nullptr && *object != event.id()) return false;
+    object = &event.id();
+  }
+  return record.has_hidden() && count_values(record, edition_of(record)) > 0;
+}
+
+bool erase_values(ServiceSpec& spec, std::uint64_t by, ValueEdition edition) {
   if (has_erased_values(spec) && spec.erased_by() <= by) return false;
   spec.set_erased_by(by);
-  visit_values(spec, [](const ValuePlace& place) { place.text.replace(place.from, std::string::npos, kErasedValue); });
+  const auto erase = [](const ValuePlace& place) { place.text.replace(place.from, std::string::npos, kErasedValue); };
+  visit_values(spec, erase, edition);
+  return true;
+}
+
+bool erase_error(TaskStatus& status) {
+  if (!status.error_is_erasable() || has_erased_error(status)) return false;
+  status.set_error(std::string{kErasedValue});
   return true;
 }
 
 std::optional<Record> with_erased_specs(const Record& record) {
   if (!is_erased(record)) return std::nullopt;
   Record erased = record;
-  const std::uint64_t by = record.hidden().erased_by();
+  const auto erase = [&record](ServiceSpec& spec) {
+    erase_values(spec, record.hidden().erased_by(), edition_of(record));
+  };
   for (Event& event : *erased.mutable_events()) {
-    if (event.has_service_created()) erase_values(*event.mutable_service_created()->mutable_spec(), by);
-    if (event.has_service_updated()) erase_values(*event.mutable_service_updated()->mutable_spec(), by);
+    if (event.has_service_created()) erase(*event.mutable_service_created()->mutable_spec());
+    if (event.has_service_updated()) erase(*event.mutable_service_updated()->mutable_spec());
+    if (event.task_observed().has_status()) erase_error(*event.mutable_task_observed()->mutable_status());
   }
   return erased;
 }

@@ -25,6 +25,9 @@ Result<Decision> decide(const FinishErasure& command);
 
 void evolve(Erasures& erasures, const Event& event, const RecordHead& head);
 
+// A restored log uses indexes again, so the time counts, too.
+bool has_carried_out(const NodeDescription& node, const OutputErasure& order);
+
 std::uint64_t last_of(const Erasures& erasures);                                // 0: there is none
 std::uint64_t finished_on(const Erasures& erasures, std::string_view node_id);  // 0: none is finished
 

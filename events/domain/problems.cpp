@@ -14,6 +14,14 @@ Event ignorable_event_about(const Problem& problem) {
   return event;
 }
 
+// The error of a task is logged once, where an erasure finds it.
+Problem without_task_error(Problem problem) {
+  if (problem.task_id().empty() || problem.has_plain_why()) return problem;
+  problem.set_why("see the error of task " + problem.task_id());
+  problem.set_has_plain_why(true);
+  return problem;
+}
+
 }  // namespace
 
 std::string key_of(const Problem& problem) {
@@ -22,13 +30,13 @@ std::string key_of(const Problem& problem) {
 
 Event began(Problem problem) {
   Event event = ignorable_event_about(problem);
-  *event.mutable_problem_began()->mutable_problem() = std::move(problem);
+  *event.mutable_problem_began()->mutable_problem() = without_task_error(std::move(problem));
   return event;
 }
 
 Event ended(Problem problem) {
   Event event = ignorable_event_about(problem);
-  *event.mutable_problem_ended()->mutable_problem() = std::move(problem);
+  *event.mutable_problem_ended()->mutable_problem() = without_task_error(std::move(problem));
   return event;
 }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "events/domain/erased_values.h"
 #include "events/domain/logged_text.h"
 #include "events/domain/stamp.h"
 #include "events/domain/task_messages.h"
@@ -28,6 +29,7 @@ Refusal wrong_state(const Task& state, const std::string& why) {
 Event observed(const Task& state, TaskStatus status) {
   Event event = event_for(state.id());
   if (!status.error().empty()) status.set_error(without_passwords(status.error()));
+  status.clear_error_is_erasable();
   *event.mutable_task_observed()->mutable_status() = std::move(status);
   return event;
 }
@@ -47,6 +49,8 @@ bool reportable(TaskState state) {
 // Reports repeat themselves with a new time; only what else they say counts.
 bool says_the_same(const TaskStatus& a, TaskStatus b) {
   b.set_at_ns(a.at_ns());
+  b.set_error_is_erasable(a.error_is_erasable());
+  if (has_erased_error(a)) b.set_error(a.error());
   return same(a, b);
 }
 

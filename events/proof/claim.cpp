@@ -155,7 +155,7 @@ Result<Claim> claim_from_json(const std::string& text) {
 std::vector<std::uint64_t> disclosing_records(const Claim& claim) {
   std::vector<std::uint64_t> indexes;
   for (const ProvenRecord& proven : claim.records())
-    if (Record record; record.ParseFromString(proven.record()) && !record.has_hidden() && has_values(record))
+    if (Record record; record.ParseFromString(proven.record()) && has_chained_values(record))
       indexes.push_back(proven.index());
   return indexes;
 }

@@ -47,7 +47,9 @@ bool has_hidden_field(std::string_view canonical) {
 // The commitment covers every stored byte, so a changed value breaks the chain.
 void make_public(Record& record, std::string_view canonical) {
   replace_by_logged_digests(record);
+  const std::uint32_t edition = record.hidden().edition();
   record.mutable_hidden()->Clear();
+  record.mutable_hidden()->set_edition(edition);
   record.mutable_hidden()->set_commitment(std::string{view(sha256(canonical))});
 }
 

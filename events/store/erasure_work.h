@@ -8,18 +8,25 @@
 #pragma once
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "events/domain/values.h"
 #include "events/store/event_log.h"
 #include "events/store/lmdb/segment_store.h"
 
 namespace skein {
 
-// The index of the first erasure that names it, by service id and version of the spec.
-using ErasedVersions = std::map<std::pair<std::string, std::uint64_t>, std::uint64_t>;
+// What erasures take from stored states.
+struct ErasedInStates {
+  using By = std::pair<std::uint64_t, ValueEdition>;  // the first erasure that names a version: its index and edition
+  std::map<std::pair<std::string, std::uint64_t>, By> versions;  // by service id and version of the spec
+  std::set<std::string, std::less<>> errors;                     // ids of tasks
+};
 
 class ErasureWork {
  public:
@@ -42,13 +49,13 @@ class ErasureWork {
 
   EventLog& log_;
   SegmentStore* const segments_;
-  ErasedVersions versions_;  // also of earlier calls of begin()
+  ErasedInStates erased_;  // also of earlier calls of begin()
 
   Stage stage_ = Stage::done;
   std::vector<LogIndex> erasures_;
   std::size_t taken_ = 0;          // of erasures_
   std::vector<LogIndex> records_;  // of the erasure taken last, still to be erased
-  bool erases_specs_ = false;
+  bool changes_states_ = false;
   LogIndex unknown_;  // the last erasure that is not in this log; states before it are dropped
   LogIndex next_;     // snapshot or stored state
 };

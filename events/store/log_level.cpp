@@ -4,6 +4,7 @@
 #include "events/domain/plain_backups.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/spec/volume_options.h"
+#include "events/domain/values.h"
 
 namespace skein {
 namespace {
@@ -22,6 +23,9 @@ bool has_resolved_image(const ServiceSpec& spec) {
 std::uint32_t level_of(const Event& event) {
   const ServiceSpec& spec = service_spec_in(event);
   if (has_resolved_image(spec)) return kResolvedImagesLevel;
+  if (const ValuesErased& erased = event.values_erased();
+      erased.edition() != 0 || erased.has_output() || !erased.error_tasks().empty())
+    return kValuesByFieldLevel;
   if (plain_backups::is_about_plain_backup(event)) return plain_backups::kLevel;
   if (!event.access_token_created().token().scopes().empty()) return access::kScopesLevel;
   if (event.body_case() >= Event::kVolumeCreated && event.body_case() <= Event::kCertificateRemoved) return 2;

@@ -104,15 +104,21 @@ void Fold::fold_log(const Event& event) {
   }
 }
 
-// The service keeps its revision: nothing that a user has set changes.
+// The service and the tasks keep their revisions: nothing that a user has set changes.
 void Fold::fold_erasure(const Event& event) {
   const ValuesErased& erased = event.values_erased();
   tables_.specs.erase_values(event.id(), erased, head_.index);
+  for (const std::string& id : erased.error_tasks()) {
+    const TaskTable::Number task = tables_.tasks.find(id);
+    if (task == TaskTable::kNone) continue;
+    erase_error(*tables_.tasks.edit(task).mutable_status());
+    tables_.tasks.edited(task);
+  }
   auto& services = std::get<AggregateTable<Service>>(tables_.of(Aggregate::service).states);
   if (!services.contains(event.id())) return;
   Service& service = services.edit(event.id());
   if (service.has_previous_spec() && std::ranges::binary_search(erased.versions(), service.previous_spec_version()))
-    erase_values(*service.mutable_previous_spec(), head_.index);
+    erase_values(*service.mutable_previous_spec(), head_.index, ValueEdition{erased.edition()});
   change_of(Aggregate::service, event.id()).state = services.get(event.id());
 }
 
@@ -156,7 +162,7 @@ void Fold::fold_object(Aggregate kind, const Event& event) {
 }
 
 void Fold::fold_node(const Event& event) {
-  if (event.has_node_removed()) erasure::evolve(tables_.erasures, event, head_);
+  if (event.has_node_removed() || event.has_node_described()) erasure::evolve(tables_.erasures, event, head_);
   if (event.has_node_removed() && tables_.nodes().contains(event.id()))
     tables_.removals.note(event.id(), record_.at_ns());
   fold_object(Aggregate::node, event);

@@ -92,7 +92,8 @@ void SpecTable::erase_values(const std::string& service_id, const ValuesErased& 
   if (service == services_.end()) return;
   for (auto& [number, version] : service->second.versions) {
     if (!std::ranges::binary_search(erased.versions(), number)) continue;
-    if (SpecVersion spec = *version.spec; skein::erase_values(*spec.mutable_spec(), by)) put(version, std::move(spec));
+    if (SpecVersion spec = *version.spec; skein::erase_values(*spec.mutable_spec(), by, ValueEdition{erased.edition()}))
+      put(version, std::move(spec));
   }
 }
 

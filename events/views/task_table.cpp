@@ -16,6 +16,17 @@
 namespace skein {
 namespace {
 
+// Without an erasable error, so that managers have the same digest before and after they have erased it.
+DigestSum digest_of_task(std::string_view bytes) {
+  static_assert(TaskStatus::kErrorIsErasableFieldNumber == 75);
+  if (!bytes.contains("\xd8\x04\x01")) return DigestSum::of(DigestKind::task, bytes);  // that field, if it is true
+  Task task;
+  if (!task.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())) || !task.status().error_is_erasable())
+    return DigestSum::of(DigestKind::task, bytes);
+  task.mutable_status()->clear_error();
+  return DigestSum::of(DigestKind::task, task);
+}
+
 // Enough for a digest, a node and a container id, so that most tasks of a replay are allocated once.
 constexpr std::size_t kRoomForChanges = 160;
 
@@ -118,7 +129,7 @@ void TaskTable::add_packed(std::string_view bytes, const PackedTaskKeys& keys) {
   const Number number = take_cell();
   pack(cell(number), bytes);
   file(number, keys);
-  sum_ += DigestSum::of(DigestKind::task, bytes);
+  sum_ += digest_of_task(bytes);
 }
 
 void TaskTable::add_changing(std::string_view bytes, const PackedTaskKeys& keys) {
@@ -131,7 +142,7 @@ void TaskTable::add_changing(std::string_view bytes, const PackedTaskKeys& keys)
 DigestSum TaskTable::counted(const Cell& c) {
   if (c.live) return c.live->counted;
   if (c.dirty) return {};
-  if (c.room == 0) return DigestSum::of(DigestKind::task, bytes_of(c));
+  if (c.room == 0) return digest_of_task(bytes_of(c));
   DigestSum digest;
   std::memcpy(static_cast<void*>(&digest), &c.packed[c.packed_size], sizeof digest);
   return digest;
@@ -368,7 +379,7 @@ void TaskTable::pack_settled() {
 // Brings sum_ up to date for a changed task, and packs it if it is settled.
 void TaskTable::count(Cell& c) {
   const std::string_view bytes = c.live ? serialise(c.live->task) : bytes_of(c);
-  const DigestSum digest = DigestSum::of(DigestKind::task, bytes);
+  const DigestSum digest = digest_of_task(bytes);
   sum_ += digest;
   c.dirty = false;
   if (!c.live) return (void)std::memcpy(&c.packed[c.packed_size], &digest, sizeof digest);

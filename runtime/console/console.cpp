@@ -6,7 +6,6 @@
 #include <system_error>
 #include <utility>
 
-#include "events/store/hidden_values.h"
 #include "runtime/api/api_context.h"
 #include "runtime/api/json/network_json.h"
 #include "runtime/api/json/node_json.h"
@@ -46,6 +45,7 @@ Result<Json> overview(const PageRequest& page) {
     found = overview_now(page.gateway, slots);
   else if (auto read = page.read([&](const View& view) { found = overview_of(view, slots); }); !read)
     return read.refusal();
+  for (const ValueKey key = page.value_key(); NodePtr & node : found.nodes) node = shown_with(key, node);
   const LogIndex oldest = page.gateway.first_index();
   const Result<RecordPtr> first = page.gateway.record(oldest);
   Json out = overview_to_json(found);
@@ -70,26 +70,15 @@ Result<Json> tasks(const PageRequest& page) {
     return std::pair{each.task->status().state() <= TASK_RUNNING, each.task->created_at_ns()};
   });
   Json out = Json::array();
-  for (const JoinedTask& each : found) out.push_back(shown_task_json(each));
+  const ValueKey key = page.value_key();
+  for (const JoinedTask& each : found) out.push_back(shown_task_json(each, key));
   return out;
 }
 
-// `key`: as value_key() gives it for this reader.
-using ValueKey = std::optional<std::string>;
-
-Json service_json_for(Service service, const ValueKey& key) {
-  if (key) hide_values(*service.mutable_spec(), *key);
-  if (key && service.has_previous_spec()) hide_values(*service.mutable_previous_spec(), *key);
-  return service_to_json(service, {});
-}
-
 Json task_json_for(const View& view, const TaskPtr& task, const ValueKey& key) {
-  auto joined = join_task(view, task);
-  if (key && joined.spec) {
-    auto spec = std::make_shared<SpecVersion>(*joined.spec);
-    hide_values(*spec->mutable_spec(), *key);
-    joined.spec = std::move(spec);
-  }
+  JoinedTask joined = join_task(view, shown_with(key, task));
+  joined.spec = shown_with(key, joined.spec);
+  for (NetworkPtr& network : joined.networks) network = shown_with(key, network);
   return task_to_json(joined);
 }
 
@@ -100,10 +89,12 @@ Result<Json> object(const PageRequest& page) {
   const ValueKey key = page.value_key();
   Result<Json> out = Refusal{Errc::not_found, kind + " " + id + " did not exist at that moment"};
   const Result<void> read = page.read([&](const View& view) {
-    if (const auto found = kind == "service" ? view.service(id) : nullptr) out = service_json_for(*found, key);
-    if (const auto found = kind == "node" ? view.node(id) : nullptr)
+    if (const auto found = kind == "service" ? shown_with(key, view.service(id)) : nullptr)
+      out = service_to_json(*found, {});
+    if (const auto found = kind == "node" ? shown_with(key, view.node(id)) : nullptr)
       out = page.at ? past_node_to_json(*found) : node_to_json(*found, leader);
-    if (const auto found = kind == "network" ? view.network(id) : nullptr) out = network_to_json(*found);
+    if (const auto found = kind == "network" ? shown_with(key, view.network(id)) : nullptr)
+      out = network_to_json(*found);
     if (const auto found = kind == "task" ? view.task(id) : nullptr) out = task_json_for(view, found, key);
   });
   if (!read) return read.refusal();

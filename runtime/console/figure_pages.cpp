@@ -48,7 +48,11 @@ Result<Json> status_page(const PageRequest& page) {
       page.at ? read_status_at(page.gateway, *page.at) : Result<ClusterStatus>{read_status(page.gateway)};
   if (!status) return status.refusal();
   Json out{{"problems", Json::array()}, {"note", status->note}};
-  for (const Problem& problem : status->problems) out["problems"].push_back(shown_problem_json(problem));
+  const ValueKey key = page.value_key();
+  for (Problem problem : status->problems) {
+    if (key) hide_values(problem, *key);
+    out["problems"].push_back(shown_problem_json(problem));
+  }
   return out;
 }
 

@@ -160,8 +160,10 @@ Result<Json> routes_page(const PageRequest& page) {
   const Outcome live = has_any ? leaders_part(page, std::move(command), "the entry nodes", out) : Outcome{};
   for (const ServicePtr& service : found->services) add_routes_of(*service, live.route_status(), out["routes"]);
   const WallTime now = page.at ? found->time : page.now();
+  const ValueKey key = page.value_key();
+  const ClusterPtr cluster = shown_with(key, found->cluster);
   for (const Object& each : found->objects)
-    out["certificates"].push_back(certificate_row_json(*each.as<SiteCertificate>(), *found->cluster, now));
+    out["certificates"].push_back(certificate_row_json(*shown_with(key, each.as<SiteCertificate>()), *cluster, now));
   for (const EntryStatus& entry : live.route_status().entries()) out["entries"].push_back(entry_row_json(entry));
   return out;
 }
@@ -173,10 +175,11 @@ Result<Json> volumes_page(const PageRequest& page) {
   Command command;
   command.mutable_read_volume_status();
   const Outcome live = found->objects.empty() ? Outcome{} : leaders_part(page, std::move(command), "the copies", out);
+  const ValueKey key = page.value_key();
   const auto& statuses = live.volume_status().volumes();
   for (const Object& each : found->objects) {
     const auto status = std::ranges::find(statuses, each.id(), &VolumeStatus::volume_id);
-    out["volumes"].push_back(volume_row_json(*each.as<ClusterVolume>(),
+    out["volumes"].push_back(volume_row_json(*shown_with(key, each.as<ClusterVolume>()),
                                              status == statuses.end() ? VolumeStatus::default_instance() : *status));
   }
   for (const VolumeHome& home : found->cluster->volumes())

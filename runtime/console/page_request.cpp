@@ -9,9 +9,7 @@
 
 namespace skein {
 
-std::optional<std::string> PageRequest::value_key() const {
-  return is_reader(request) ? skein::value_key(unfiltered) : std::nullopt;
-}
+ValueKey PageRequest::value_key() const { return is_reader(request) ? skein::value_key(unfiltered) : std::nullopt; }
 
 WallTime PageRequest::now() const { return gateway.cluster_time().value_or(api.clock.now()); }
 
@@ -26,6 +24,7 @@ Result<Outcome> PageRequest::ask_leader(Command command) const {
   command.set_id(api.random_id());
   Outcome outcome = gateway.submit(std::move(command), caller_of(request));
   if (outcome.code() != 0) return Refusal{static_cast<Errc>(outcome.code()), outcome.text()};
+  if (const ValueKey key = value_key()) hide_values(outcome, *key);
   return outcome;
 }
 
@@ -48,8 +47,9 @@ Json object_with_room(std::size_t members) {
   return out;
 }
 
-Json shown_task_json(const JoinedTask& named) {
-  const Task& task = *named.task;
+Json shown_task_json(const JoinedTask& named, const ValueKey& key) {
+  const TaskPtr shown = shown_with(key, named.task);
+  const Task& task = *shown;
   const TaskStatus& status = task.status();
   Json out{{"id", task.id()},
            {"service", task.service_id()},

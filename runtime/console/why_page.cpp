@@ -110,7 +110,7 @@ Result<Json> why_page(const PageRequest& page) {
   for (const control::ExplainedStep& step : found->explanation.steps())
     out["story"].push_back(Json{{"index", step.index()}, {"time", time_json(step.at_ns())}, {"text", step.text()}});
   if (const JoinedTask failed = failed_task_of(page, *found); failed.task) {
-    Json& task = out["failed"] = shown_task_json(failed);
+    Json& task = out["failed"] = shown_task_json(failed, page.value_key());
     if (!page.value_key()) add_logged_lines(page.gateway, *found, failed.task->id(), task);
   }
   return out;

@@ -23,6 +23,7 @@ void CrunExecutor::shut_down(const TaskId& task, std::chrono::milliseconds grace
   core_->shut_down(task.str(), grace, std::move(done));
 }
 void CrunExecutor::remove_tasks() { core_->remove_tasks(); }
+Result<void> CrunExecutor::erase_output(const OutputErasure& order) { return core_->erase_output(order); }
 void CrunExecutor::start(const TaskId& task, Done done) { core_->start(task.str(), std::move(done)); }
 void CrunExecutor::stop(const TaskId& task, Done done) { core_->stop(task.str(), std::move(done)); }
 void CrunExecutor::remove(const TaskId& task, Done done) { remove(task, AnonymousVolumes::removed, std::move(done)); }

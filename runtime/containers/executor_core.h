@@ -45,6 +45,7 @@ class CrunExecutor::Core {
     forwarders_.suspend();
   }
   void remove_tasks();
+  Result<void> erase_output(const OutputErasure& order);
   void start(const std::string& task, Done done);
   void stop(const std::string& task, Done done);
   void shut_down(const std::string& task, std::chrono::milliseconds grace, Done done);
@@ -125,6 +126,7 @@ class CrunExecutor::Core {
   void answer_when_listening(Started started, Done done);
   void stop_now(const std::string& task, const StopOrder& order, Done done);
   Result<ContainerInfo> remove_now(const std::string& task, AnonymousVolumes volumes);
+  Result<ContainerInfo> erase_output_now(const std::string& task);
   void wait_for_end(const Container& container);
   void take_down(const Container& container);
 

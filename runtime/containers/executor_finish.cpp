@@ -133,7 +133,7 @@ Result<Container> CrunExecutor::Core::ended(Container container) {
 std::shared_ptr<const TaskFailureDescribed> CrunExecutor::Core::failure_of(const std::string& task) const {
   const Result<ContainerRecord> container = table_.of_task(task);
   if (!container || !container->set_aside.empty()) return nullptr;
-  return describe_failure(*container, table_, options_.failure_lines);
+  return describe_failure(*container, table_, options_.failure_lines, options_.defaults.kept_output_ns);
 }
 
 void CrunExecutor::Core::answer_stops(const Container& container, const Result<ContainerInfo>& answer) {

@@ -53,7 +53,8 @@ void add_output(const ContainerRecord& container, const ContainerDirectory& cont
 }  // namespace
 
 std::shared_ptr<const TaskFailureDescribed> describe_failure(const ContainerRecord& container,
-                                                             const ContainerDirectory& containers, int lines) {
+                                                             const ContainerDirectory& containers, int lines,
+                                                             std::int64_t keep_ns) {
   const bool unhealthy = container.health && container.health->health == Health::unhealthy;
   const bool failed = container.exit_code != 0 || container.oom_killed || unhealthy;
   if (!container.task || is_standalone(container) || !failed) return nullptr;
@@ -62,7 +63,8 @@ std::shared_ptr<const TaskFailureDescribed> describe_failure(const ContainerReco
   out->set_memory_pressure_percent(pressure_of("memory"));
   out->set_cpu_pressure_percent(pressure_of("cpu"));
   out->set_io_pressure_percent(pressure_of("io"));
-  if (lines <= 0 || is_switched_off(*container.task)) return out;
+  if (lines <= 0 || keep_ns <= 0 || is_switched_off(*container.task)) return out;
+  out->set_keep_ns(keep_ns);
   if (container.health && !container.health->last.empty() && container.health->last.back().exit_code != 0)
     out->set_health_output(bounded_text(container.health->last.back().output, kHealthOutputMax));
   add_output(container, containers, lines, *out);

@@ -4,6 +4,7 @@
 // Lines are left out where the service or the container has the label skein.failure-output=false.
 // Reads the container's log and /proc; any thread.
 #pragma once
+#include <cstdint>
 #include <memory>
 
 #include "events/proto/access.pb.h"
@@ -11,8 +12,10 @@
 
 namespace skein {
 
-// Null: it is no task's, or it has not failed. `lines`: at most so many of its output.
+// Null: it is no task's, or it has not failed. `lines`: at most so many of its output. They expire after
+// `keep_ns`; with 0, there are none.
 std::shared_ptr<const TaskFailureDescribed> describe_failure(const ContainerRecord& container,
-                                                             const ContainerDirectory& containers, int lines);
+                                                             const ContainerDirectory& containers, int lines,
+                                                             std::int64_t keep_ns);
 
 }  // namespace skein

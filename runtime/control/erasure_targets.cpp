@@ -128,7 +128,7 @@ Result<void> ErasureSource::read_beginning(const std::function<void(const View&)
 
 Result<ErasureTargets> find_erasure_targets(const ErasureSource& source, const EraseRequest& request) {
   const int services = request.services_size() + request.stacks_size();
-  if (services + request.tasks_size() > kErasureNamesMax)
+  if (services + request.tasks_size() + request.accesses_size() > kErasureNamesMax)
     return Refusal{Errc::invalid, "name at most " + std::to_string(kErasureNamesMax) + " objects at once"};
   ErasureTargets targets;
   Result<void> found = services > 0 ? add_erasure_services(source, request, targets) : Result<void>{};

@@ -59,6 +59,7 @@ Problem lack_of_leader(const View& view, const std::vector<ManagerSeen>& manager
   else
     problem.set_why(fmt::format("this manager reaches {} of {} managers, and {} are needed; missing: {}", reachable,
                                 managers.size(), needed, missing));
+  problem.set_has_plain_why(true);
   problem.set_since_ns(view.time().ns);
   return problem;
 }
@@ -73,6 +74,7 @@ Problem leader_without_problems(const View& view, const std::string& leader_id, 
   const NodePtr node = view.node(leader_id);
   const bool is_older = node && !knows_exact_images(*node);
   problem.set_why(is_older ? "it runs release " + node->description().engine_version() : why);
+  problem.set_has_plain_why(true);
   problem.set_since_ns(view.time().ns);
   return problem;
 }

@@ -183,16 +183,7 @@ std::vector<int> spec_event_types(Aggregate kind) {
 
 std::function<void(google::protobuf::Message&)> hiding(const std::optional<std::string>& value_key) {
   if (!value_key) return {};
-  return [key = *value_key](google::protobuf::Message& spec) {
-    if (auto* service = dynamic_cast<ServiceSpec*>(&spec)) return hide_values(*service, key);
-    auto* cluster = dynamic_cast<ClusterSpec*>(&spec);
-    if (cluster == nullptr) return;
-    Record record;
-    ClusterSpec& in_record = *record.add_events()->mutable_cluster_spec_changed()->mutable_spec();
-    in_record = *cluster;
-    hide_values(record, key);
-    *cluster = in_record;
-  };
+  return [key = *value_key](google::protobuf::Message& spec) { hide_values(spec, key); };
 }
 
 ObjectChange compare_objects(const Object& before, const Object& after, const CompareOptions& options) {

@@ -85,6 +85,7 @@ void AgentHalf::start(const NodeFile& file, std::vector<FoundContainer> found, W
     if (news.drill_since() != 0) note_drill(parts_.settings.data_root, parts_.dir(), news.drill_since());
     if (!news.has_role() && !news.warning().empty()) removal_watch_.leader_is_missing();
     if (news.has_image_retention()) image_expiry_.follow(news.image_retention());
+    output_eraser_.follow({news.output_erasures().begin(), news.output_erasures().end()});
   };
   node.give_up = parts_.give_up;
   system_ = NodeSystem::start(std::move(node));
@@ -108,6 +109,7 @@ void AgentHalf::start_watches(const NodeFile& file) {
                                             [this](const ProblemList& all) { system_->show_problems(all); });
   restore_watch_ = std::make_unique<RestoreWatch>(file, *identity_, enroll_, role_);
   look_at_host_later();
+  output_expiry_.start();
 }
 
 // A backup of the manager keeps its log open, so the volumes stop before the manager half.
@@ -120,6 +122,8 @@ void AgentHalf::stop_watches() {
   image_exchange_.stop();
   restore_watch_.reset();
   removal_watch_.close();
+  output_expiry_.close();
+  output_eraser_.close();
   describer_.close();
   image_expiry_.close();
 }
@@ -134,6 +138,7 @@ NodeDescription AgentHalf::description() const {
   NodeDescription now = parts_.describe(parts_.facts(), parts_.executor.volumes().names_of_mounts());
   const std::shared_ptr<const Credentials> mine = credentials();
   *now.mutable_tls() = tls_info_of(mine->cert_pem, mine->roots_pem);
+  output_eraser_.describe(now);
   return now;
 }
 

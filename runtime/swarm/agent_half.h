@@ -19,6 +19,8 @@
 #include "runtime/swarm/disk_watch.h"
 #include "runtime/swarm/image_exchange.h"
 #include "runtime/swarm/image_expiry.h"
+#include "runtime/swarm/output_eraser.h"
+#include "runtime/swarm/output_expiry.h"
 #include "runtime/swarm/removal_watch.h"
 #include "runtime/swarm/restore_watch.h"
 #include "runtime/swarm/shared_images.h"
@@ -86,6 +88,8 @@ class AgentHalf {
   // Not the effects' thread, which hangs if the disk does. One job at a time, so the newest description is shown last.
   WorkPool describer_{1};
   ImageExpiry image_expiry_{parts_, [this](const ImageReferences& asked) { return image_exchange_.unneeded(asked); }};
+  OutputEraser output_eraser_{parts_, [this] { describer_.post([this] { show_description(); }); }};
+  OutputExpiry output_expiry_{[this] { return gateway(); }, parts_.clock};
   std::unique_ptr<DiskWatch> disk_watch_;
   std::unique_ptr<RestoreWatch> restore_watch_;
 };

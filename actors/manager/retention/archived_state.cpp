@@ -19,15 +19,6 @@ void each_spec_in(Snapshot& state, const std::function<void(ServiceSpec&)>& visi
     if (version.has_spec()) visit(*version.mutable_spec());
 }
 
-void hide_in_cluster_spec(Snapshot& state, std::string_view key) {
-  if (!state.cluster().has_spec()) return;
-  Record record;
-  ClusterSpec& spec = *record.add_events()->mutable_cluster_spec_changed()->mutable_spec();
-  spec = state.cluster().spec();
-  hide_values(record, key);
-  *state.mutable_cluster()->mutable_spec() = spec;
-}
-
 void clear_commands_and_digest(Snapshot& state) {
   state.clear_commands();
   state.clear_command_fingerprints();
@@ -37,7 +28,6 @@ void clear_commands_and_digest(Snapshot& state) {
 // A variable without a name is a value as a whole, and is not recognised as one after it was erased.
 void mask_values(ServiceSpec& spec) {
   spec.clear_erased_by();
-  hide_values(spec, {});
   if (!spec.task().has_container()) return;
   for (std::string& variable : *spec.mutable_task()->mutable_container()->mutable_env())
     if (variable == kErasedValue) variable = "hidden";
@@ -52,8 +42,7 @@ std::string state_for_archive(const View& state, const Cluster& now, const Event
       settings::is_on(snapshot.cluster().spec(), settings::kValuesHide)) {
     const Result<Payload> stored = now.value_key_payload().empty() ? Payload{} : log.payload(now.value_key_payload());
     const std::string key = stored ? stored->data() : std::string{};
-    each_spec_in(snapshot, [&key](ServiceSpec& spec) { hide_values(spec, key); });
-    hide_in_cluster_spec(snapshot, key);
+    hide_values(snapshot, key);
   }
   return snapshot.SerializeAsString();
 }
@@ -61,7 +50,7 @@ std::string state_for_archive(const View& state, const Cluster& now, const Event
 std::string digest_without_values(Snapshot state) {
   clear_commands_and_digest(state);
   each_spec_in(state, mask_values);
-  hide_in_cluster_spec(state, {});
+  hide_values(state, {});
   return View::from_snapshot(state).state_digest();
 }
 

@@ -18,6 +18,9 @@ namespace {
 
 constexpr std::size_t kProblemTextMax = 500;
 
+// The causes of the others may quote restic, HAProxy or a certificate authority.
+bool has_own_cause(std::string_view code) { return code.starts_with("node-") || code.starts_with("manager-"); }
+
 using FoundProblems = std::vector<Problem>;
 
 Problem as_critical(Problem problem, bool is_critical = true) {
@@ -129,6 +132,7 @@ Problem new_problem(const char* code, const ProblemObject& object, std::string w
   problem.set_object_id(object.id);
   problem.set_name(object.name);
   problem.set_what(std::move(what));
+  problem.set_has_plain_why(has_own_cause(code));
   const std::string whole = without_passwords(why);
   const std::string_view mark = whole.size() > kProblemTextMax ? "…" : "";
   problem.set_why(bounded_text(whole, kProblemTextMax - mark.size()).append(mark));

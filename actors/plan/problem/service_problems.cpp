@@ -15,6 +15,7 @@
 #include "events/domain/service.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/task_state.h"
+#include "events/domain/value_fields.h"
 
 namespace skein::plan {
 namespace {
@@ -141,6 +142,7 @@ class ServiceCheck {
     Problem problem = new_problem(code, {"service", service_.id(), service_.spec().name()}, std::move(what), why);
     problem.set_since_ns(since_ns);
     if (task != nullptr) problem.set_task_id(task->id());
+    problem.set_has_plain_why(task == nullptr || !has_value_in_error(task->status()));
     return problem;
   }
 

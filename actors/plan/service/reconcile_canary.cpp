@@ -16,6 +16,7 @@
 #include "events/domain/canary.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/spec/skein_labels.h"
+#include "events/domain/value_fields.h"
 
 namespace skein::plan {
 namespace {
@@ -123,7 +124,7 @@ class CanaryPlanner {
   }
 
   void fail_by(const Task& task) {
-    const std::string& error = task.status().error();
+    const std::string error = has_value_in_error(task.status()) ? "" : task.status().error();  // a copy is not erased
     plan_.canary =
         concluded(canary_, Canary::FAILED, "new task " + task.id() + " ended" + (error.empty() ? "" : ": " + error));
     plan_.canary->set_failed_task(task.id());

@@ -146,15 +146,14 @@ void clear_values(google::protobuf::Message& spec) {
 struct SpecForms {
   SpecForms(const google::protobuf::Message& spec, const CompareOptions& options, bool without_values)
       : named{copy_of(spec)} {
-    if (auto* service = dynamic_cast<ServiceSpec*>(named.get())) {
-      use_names(*service, options);
-      service->clear_erased_by();
-    }
+    if (auto* service = dynamic_cast<ServiceSpec*>(named.get())) use_names(*service, options);
     filled = copy_of(*named);
     if (auto* service = dynamic_cast<ServiceSpec*>(filled.get())) fill_service(*service);
     if (auto* cluster = dynamic_cast<ClusterSpec*>(filled.get())) fill_cluster(*cluster);
     shown = copy_of(*filled);
-    if (options.hide && !lacks_values(spec)) options.hide(*shown);
+    if (options.hide) options.hide(*shown);
+    for (const SpecCopy* form : {&named, &filled, &shown})
+      if (auto* service = dynamic_cast<ServiceSpec*>(form->get())) service->clear_erased_by();
     if (!without_values) return;
     clear_values(*named);
     clear_values(*filled);

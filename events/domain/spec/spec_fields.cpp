@@ -13,6 +13,7 @@
 #include "events/base/sizes.h"
 #include "events/domain/image_pins.h"
 #include "events/domain/spec/spec_changes.h"
+#include "events/domain/value_fields.h"
 #include "events/proto/types.pb.h"
 
 namespace skein::spec_fields {
@@ -162,10 +163,9 @@ Value single_value(const Part& part, const Field& field) {
   return {{std::string{image_pins::identity_of(pin.image())}}, image_pins::short_image_id(pin.image())};
 }
 
-// A mistyped one, such as "PASSWORD: secret", is a value as a whole, as in events/store/hidden_values.h.
 Entry variable_entry(const std::string& real, const std::string& shown) {
   const std::string name = real.substr(0, real.find('='));
-  if (name.find_first_of(" \t:@/") != std::string::npos) return {"?", {{real}, shown}};
+  if (!is_variable_name(name)) return {"?", {{real}, shown}};
   if (name.size() == real.size()) return {name, {{}, ""}};
   return {name, {{real.substr(name.size() + 1)}, shown.substr(std::min(shown.size(), name.size() + 1))}};
 }

@@ -221,6 +221,7 @@ std::string other_text(const Event& event) {
     case Event::kTaskFailureDescribed:
       return failure_words(event.task_failure_described());
     case Event::kValuesErased:
+      if (event.id().empty()) return fmt::format("records {}", event.values_erased().records_size());
       return fmt::format("service {}: records {}, versions of its spec {}", event.values_erased().service(),
                          event.values_erased().records_size(), event.values_erased().versions_size());
     case Event::kErasureFinished:

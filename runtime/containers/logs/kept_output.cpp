@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "events/base/ascii.h"
+#include "events/base/files.h"
 #include "events/base/unique_fd.h"
 #include "runtime/containers/logs/kept_files.h"
 #include "runtime/containers/logs/log_reader.h"
@@ -204,6 +205,29 @@ void KeptOutput::clear() {
     services_.clear();
     service_of_.clear();
     bytes_ = 0;
+  });
+}
+
+Result<void> KeptOutput::erase(const std::string& service_id,
+                               const std::function<bool(const std::string& task_id)>& is_chosen) {
+  return owner_.call([&]() -> Result<void> {
+    const auto found = services_.find(service_id);
+    if (found == services_.end()) return {};
+    KeptService& service = found->second;
+    for (auto task = service.tasks.begin(); task != service.tasks.end();) {
+      if (!is_chosen(task->task_id)) {
+        ++task;
+        continue;
+      }
+      std::error_code error;
+      std::filesystem::remove_all(folder_of(*task), error);
+      if (error) return Refusal{Errc::fault, "cannot remove " + folder_of(*task) + ": " + error.message()};
+      service.bytes -= task->bytes;
+      bytes_ -= task->bytes;
+      service_of_.erase(task->task_id);
+      task = service.tasks.erase(task);
+    }
+    return flush_folder_of(folder_ + "/" + service_id);
   });
 }
 

@@ -9,6 +9,7 @@
 #pragma once
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -61,6 +62,8 @@ class KeptOutput {
   // REQUIRES a task's container that has ended. Leaves its files as they are. May be repeated.
   void keep(const Container& container);
   void clear();  // the gaps too
+  // Deletes the output of these tasks of the service for good. That is no gap.
+  Result<void> erase(const std::string& service_id, const std::function<bool(const std::string& task_id)>& is_chosen);
 
   KeptService of_service(const std::string& service_id) const;
   std::optional<KeptTask> find(const std::string& task_id) const;

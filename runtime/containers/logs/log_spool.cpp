@@ -15,6 +15,7 @@
 #include <system_error>
 #include <utility>
 
+#include "events/base/files.h"
 #include "events/base/unique_fd.h"
 #include "runtime/containers/logs/log_format.h"
 #include "runtime/containers/logs/log_message.h"
@@ -74,6 +75,25 @@ std::string read_range(const UniqueFd& file, std::int64_t offset, std::int64_t s
 
 Refusal spool_fault(const std::string& path) {
   return {Errc::fault, "cannot write " + path + ": " + std::generic_category().message(errno)};
+}
+
+bool zero_beginning(const UniqueFd& file, std::int64_t bytes) {
+  if (bytes > 0 && ::fallocate(file.get(), FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0, bytes) != 0)
+    for (std::int64_t left = bytes; left > 0; left -= kSpoolBlockBytes)
+      if (!write_all(file.get(), std::string(static_cast<std::size_t>(std::min(left, kSpoolBlockBytes)), '\0')))
+        return false;
+  return ::fsync(file.get()) == 0;
+}
+
+// Truncates the file that is written, and removes the rotated ones.
+Result<void> empty_log_files(const std::string& path) {
+  const UniqueFd file{::open(path.c_str(), O_WRONLY | O_CLOEXEC)};
+  if (file ? ::ftruncate(file.get(), 0) != 0 || ::fsync(file.get()) != 0 : errno != ENOENT) return spool_fault(path);
+  std::error_code error;
+  for (const auto& entry : std::filesystem::directory_iterator{std::filesystem::path{path}.parent_path(), error})
+    if (entry.path() != path && entry.path().string().starts_with(path) && ::unlink(entry.path().c_str()) != 0)
+      return spool_fault(entry.path());
+  return error ? Refusal{Errc::fault, "cannot list the files of " + path} : flush_folder_of(path);
 }
 
 bool is_json(const SpooledLog& log) { return log.settings.driver == std::string_view{"json-file"}; }
@@ -205,6 +225,21 @@ class SpoolCopy {
     return {};
   }
 
+  // conmon appends to the spool, so its copied part is overwritten. Readers and make_room() notice a truncated log.
+  Result<void> erase() {
+    if (auto copied = copy(INT64_MAX); !copied) return copied.refusal();
+    const UniqueFd spool{::open(link_path(at_.number).c_str(), O_WRONLY | O_CLOEXEC)};
+    if (spool && !zero_beginning(spool, at_.offset)) return spool_fault(spool_path());
+    if (auto emptied = empty_log_files(log_.path); !emptied || !position_file_) return emptied;
+    SpoolPosition next;
+    next.number = at_.number;
+    next.offset = at_.offset;
+    const auto size = std::ssize(encode_position(next));
+    if (auto saved = save(std::move(next)); !saved) return saved;
+    const bool is_cut = ::ftruncate(position_file_.get(), size) == 0 && ::fsync(position_file_.get()) == 0;
+    return is_cut ? Result<void>{} : spool_fault(position_path());
+  }
+
  private:
   std::string position_path() const { return log_.dir + "/output.position"; }
   std::string spool_path() const { return log_.dir + "/" + kSpoolName; }
@@ -333,6 +368,7 @@ Result<bool> try_copy_spool(const SpooledLog& log, std::int64_t bytes_max) {
   return SpoolCopy{log, 0, LOCK_EX | LOCK_NB}.copy(bytes_max);
 }
 Result<void> close_spool(const SpooledLog& log) { return SpoolCopy{log, 0}.close(); }
+Result<void> erase_log(const SpooledLog& log) { return SpoolCopy{log, 0}.erase(); }
 
 std::uint64_t log_disk_bytes(const std::string& path) {
   constexpr std::int64_t kStatBlockBytes = 512;

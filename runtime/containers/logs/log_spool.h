@@ -34,6 +34,8 @@ Result<bool> copy_spool(const SpooledLog& log, std::int64_t bytes_max = INT64_MA
 Result<bool> try_copy_spool(const SpooledLog& log, std::int64_t bytes_max);
 // After conmon has ended: copies the rest, with lines that have no end, and removes the spool.
 Result<void> close_spool(const SpooledLog& log);
+// Deletes all that has been written so far, also of a log without a spool. The container may go on writing.
+Result<void> erase_log(const SpooledLog& log);
 
 // Disk space of the log at `path`: all its files, and its spool.
 std::uint64_t log_disk_bytes(const std::string& path);

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "events/base/check.h"
+#include "events/domain/erased_values.h"
 #include "events/store/chain.h"
 #include "tests/events/store/store_fixture.h"
 
@@ -88,6 +89,41 @@ TEST(HiddenValuesTest, EveryStoredByteIsCoveredByTheChain) {
 TEST(HiddenValuesTest, ARecordCannotBeReplacedByItsPublicForm) {
   const Record stored = as_the_leader_writes(record_with_values());
   EXPECT_NE(view(record_digest(chain_start(), hashed_bytes(stored))), chain_digest(chain_start(), stored));
+}
+
+Record record_with_label_and_error() {
+  Record record;
+  CHECK(google::protobuf::TextFormat::ParseFromString(R"(
+    events { id: "s1" service_created { spec { name: "db" labels { key: "url" value: "s3cret-label" }
+                                               task { container { env: "PASSWORD=s3cret-env" } } } } }
+    events { id: "t1" task_observed { status { state: TASK_FAILED error: "exec: s3cret-error" } } })",
+                                                      &record));
+  return record;
+}
+
+TEST(HiddenValuesTest, LabelsAndErrorsAreLeftOutOfTheChainAndErased) {
+  const Record stored = as_the_leader_writes(record_with_label_and_error());
+  EXPECT_FALSE(has_chained_values(stored));
+  const Record erased = *erased_form(stored, LogIndex{9});
+  EXPECT_THAT(erased.SerializeAsString(), Not(HasSubstr("s3cret")));
+  EXPECT_EQ(chain_digest(chain_start(), erased), chain_digest(chain_start(), stored));
+  const Record folded = *with_erased_specs(erased);
+  EXPECT_EQ(folded.events(0).service_created().spec().labels(0).value(), "erased");
+  EXPECT_EQ(folded.events(1).task_observed().status().error(), "erased");
+}
+
+TEST(HiddenValuesTest, TheChainCoversLabelsAndErrorsOfRelease03ButReadersDoNotGetThem) {
+  Record stored = record_with_label_and_error();
+  SeededRng rng{1};
+  add_value_digests(stored, kValueKey, rng, ValueEdition::first);
+  EXPECT_TRUE(has_chained_values(stored));
+  EXPECT_THAT(hashed_bytes(stored),
+              testing::AllOf(HasSubstr("s3cret-label"), HasSubstr("s3cret-error"), Not(HasSubstr("s3cret-env"))));
+  for (Record read : {stored, *erased_form(stored, LogIndex{9})}) {
+    hide_values(read, kValueKey);
+    EXPECT_THAT(read.SerializeAsString(), Not(HasSubstr("s3cret")));
+    EXPECT_EQ(container_in(read).env(0), "PASSWORD=hidden:f41cd54dab9e5b07");
+  }
 }
 
 TEST(HiddenValuesTest, RecordsComeBackWholeFromAPackedLog) {

@@ -23,7 +23,7 @@ constexpr std::chrono::milliseconds kErasePoll{100};
 constexpr std::size_t kEraseIdChars = 12;
 
 struct EraseFlags {
-  std::vector<std::string> services, stacks, tasks;
+  std::vector<std::string> services, stacks, tasks, accesses;
   bool only_output = false, yes = false, dry_run = false;
   std::string wait = "5m";
   std::string format;
@@ -40,7 +40,9 @@ std::string erase_list(const google::protobuf::RepeatedPtrField<std::string>& te
 }
 
 bool erases_something(const ServiceErasure& service) {
-  return service.specs() + service.stored_specs() + service.outputs() + service.removed_tasks() > 0;
+  return service.on_nodes() || service.specs() + service.stored_specs() + service.outputs() + service.errors() +
+                                       service.accesses() + service.removed_tasks() >
+                                   0;
 }
 
 void print_service_erasure(Terminal& console, const ServiceErasure& service) {
@@ -50,46 +52,57 @@ void print_service_erasure(Terminal& console, const ServiceErasure& service) {
     if (applies) console.out << printable("  {:<7}{}\n", word, text);
   };
   const std::uint64_t specs = service.specs() + service.stored_specs();
-  console.out << printable("service {} ({}{})\n", service.name(), service.service_id().substr(0, kEraseIdChars),
-                           service.removed() ? ", removed" : "");
+  if (service.service_id().empty())
+    console.out << "logged accesses\n";
+  else
+    console.out << printable("service {} ({}{})\n", service.name(), service.service_id().substr(0, kEraseIdChars),
+                             service.removed() ? ", removed" : "");
   line(specs > 0, "erase",
        "the values of " + erase_count(specs, "spec") + erase_list(service.erased_names(), std::string::npos));
   line(service.ends_rollback(), "", "the previous spec is among them, so the service cannot be rolled back");
-  line(service.outputs() > 0, "erase", "the output of " + erase_count(service.outputs(), "failed task"));
+  line(service.outputs() > 0, "erase", "the logged output of " + erase_count(service.outputs(), "failed task"));
+  line(service.errors() > 0, "erase", erase_count(service.errors(), "error") + " of tasks");
+  line(service.on_nodes(), "erase", "all output of the chosen tasks on their nodes, also of running ones");
+  line(service.accesses() > 0, "erase", "the programs and refusals in " + erase_count(service.accesses(), "record"));
   line(service.removed_tasks() > 0, "remove",
        erase_count(service.removed_tasks(), "ended task") + ", whose containers have these values");
   line(service.erased_before() > 0, "done", erase_count(service.erased_before(), "record") + " erased before");
   line(service.current() > 0, "keep",
        "the values of the current spec" + erase_list(service.current_names(), std::string::npos) +
            "; to erase them, update or remove the service first");
-  line(!service.kept_tasks().empty(), "keep",
-       "the containers of tasks that the service still needs" + erase_list(service.kept_tasks(), kEraseIdChars) +
-           ", with their variables and output");
+  line(!service.kept_tasks().empty(), "CANNOT",
+       "remove the containers of ended tasks that the service still needs" +
+           erase_list(service.kept_tasks(), kEraseIdChars) +
+           "; replace them with \"service update --force\", or remove the service");
   line(service.in_use() > 0, "CANNOT",
        "erase " + erase_count(service.in_use(), "spec") + " of tasks that have not ended" +
-           erase_list(service.running_tasks(), kEraseIdChars) + "; try again when they have, or their node is removed");
+           erase_list(service.running_tasks(), kEraseIdChars) +
+           "; try again when the update has ended, after \"service update --force\", or when their node is removed");
   line(service.not_hidden() > 0, "CANNOT",
-       fmt::format(
-           "erase {} written before all managers ran 0.3, or with values.hide off (the last is {}): proofs cover their "
-           "values. Only a retention (log.keep-age, log.keep-size) removes them",
-           erase_count(service.not_hidden(), "record"), service.last_not_hidden()));
+       fmt::format("erase all values in {} written with an earlier release, or with values.hide off (the last is {}): "
+                   "proofs cover "
+                   "them. Only a retention (log.keep-age, log.keep-size) removes them",
+                   erase_count(service.not_hidden(), "record"), service.last_not_hidden()));
 }
 
 bool has_finished_erasing(const ManagerErasure& manager, std::uint64_t erasure) {
   return manager.finished() >= erasure;
 }
 
-// Does not wait for managers that cannot be reached.
+// Does not wait for managers and nodes that cannot be reached.
 Result<void> wait_for_erasure(Session& session, std::int64_t wait_ns, EraseReport& report) {
   const std::int64_t end_ns = session.console.now().ns + wait_ns;
   const auto is_at_work = [&report](const ManagerErasure& manager) {
     return manager.reachable() && !has_finished_erasing(manager, report.last_erasure());
   };
-  while (std::ranges::any_of(report.managers(), is_at_work) && session.console.now().ns < end_ns) {
+  while ((std::ranges::any_of(report.managers(), is_at_work) ||
+          std::ranges::any_of(report.nodes(), &ManagerErasure::reachable)) &&
+         session.console.now().ns < end_ns) {
     session.console.pause(kErasePoll);
     const Result<EraseReport> now = session.client->plan_erasure({});
     if (!now) return now.refusal();
     *report.mutable_managers() = now->managers();
+    *report.mutable_nodes() = now->nodes();
   }
   return {};
 }
@@ -97,9 +110,26 @@ Result<void> wait_for_erasure(Session& session, std::int64_t wait_ns, EraseRepor
 // Returns what is not done, for the last line.
 std::vector<std::string> erasure_shortfalls(const EraseReport& report) {
   std::vector<std::string> texts;
-  std::uint64_t records = 0;
-  for (const ServiceErasure& service : report.services()) records += service.in_use() + service.not_hidden();
+  std::uint64_t records = 0, tasks = 0, current = 0, past = 0;
+  for (const ServiceErasure& service : report.services()) {
+    records += service.in_use() + service.not_hidden();
+    tasks += static_cast<std::uint64_t>(service.kept_tasks_size());
+    current += service.current();
+    if (service.service_id().empty()) continue;
+    past +=
+        service.specs() + service.stored_specs() + service.erased_before() + service.in_use() + service.not_hidden();
+  }
   if (records > 0) texts.push_back("values stay in " + erase_count(records, "record") + " that cannot be erased");
+  if (tasks > 0) texts.push_back("values stay in the containers of " + erase_count(tasks, "ended task"));
+  if (current > 0 && past == 0)
+    texts.emplace_back("the current spec still has all values; replace the value first, or add --only-output");
+  if (report.lacks_level())
+    texts.emplace_back("output stays on the nodes until all managers run 0.4; then erase again");
+  for (const ManagerErasure& node : report.nodes())
+    texts.push_back("node " + node.hostname() +
+                    (node.reachable()
+                         ? " is still erasing output; its daemon's log says if it cannot"
+                         : " is down or runs an earlier release, and erases output when it is back with 0.4"));
   for (const ManagerErasure& manager : report.managers())
     if (!has_finished_erasing(manager, report.last_erasure()))
       texts.push_back("manager " + (manager.hostname().empty() ? manager.node_id() : manager.hostname()) +
@@ -122,9 +152,7 @@ int end_erasure(Session& session, const EraseReport& report, bool json) {
     if (any && shortfalls.empty())
       session.console.out << printable("Erased on {}\n",
                                        erase_count(static_cast<std::uint64_t>(report.managers_size()), "manager"));
-    if (any)
-      session.console.out << "Backups, archives and events that were shipped or saved keep what they have\n"
-                          << "So does the output that nodes keep of ended tasks, in output/ of their data root\n";
+    if (any) session.console.out << "Backups, archives and events that were shipped or saved keep what they have\n";
   }
   for (const std::string& text : shortfalls) session.complain("Incomplete: " + text);
   return shortfalls.empty() ? kDone : kFailed;
@@ -135,6 +163,7 @@ EraseRequest erase_request(const EraseFlags& flags) {
   request.mutable_services()->Assign(flags.services.begin(), flags.services.end());
   request.mutable_stacks()->Assign(flags.stacks.begin(), flags.stacks.end());
   request.mutable_tasks()->Assign(flags.tasks.begin(), flags.tasks.end());
+  request.mutable_accesses()->Assign(flags.accesses.begin(), flags.accesses.end());
   request.set_only_output(flags.only_output);
   return request;
 }
@@ -155,8 +184,8 @@ int erase_as_typed(Session& session, const EraseFlags& flags) {
   const bool json = *format == Format::json;
   const auto wait_ns = parse_duration(flags.wait);
   if (!wait_ns || *wait_ns < 0) return session.misuse("--wait needs a duration, such as 30s");
-  if (flags.services.empty() && flags.stacks.empty() && flags.tasks.empty())
-    return session.misuse("name what to erase: --service, --stack or --task");
+  if (flags.services.empty() && flags.stacks.empty() && flags.tasks.empty() && flags.accesses.empty())
+    return session.misuse("name what to erase: --service, --stack, --task or --access");
   if (!flags.yes && !flags.dry_run && (json || !session.console.terminal))
     return session.misuse("this cannot be undone: add --yes to confirm, or --dry-run to see the plan");
   EraseRequest request = erase_request(flags);
@@ -169,6 +198,7 @@ int erase_as_typed(Session& session, const EraseFlags& flags) {
     if (!erases) session.console.out << "There is nothing that can be erased\n";
   }
   if (flags.dry_run && erases) report->clear_managers();
+  if (flags.dry_run && erases) report->clear_nodes();
   if (flags.dry_run && erases && !json) return erasure_shortfalls(*report).empty() ? kDone : kFailed;
   if (flags.dry_run) return end_erasure(session, *report, json);
   if (erases && !flags.yes) {
@@ -185,17 +215,20 @@ int erase_as_typed(Session& session, const EraseFlags& flags) {
 }  // namespace
 
 void add_erase_command(CLI::App& log, Session& session) {
-  CLI::App* command = log.add_subcommand("erase", "Destroy past values of variables, arguments and output for good");
+  CLI::App* command =
+      log.add_subcommand("erase", "Destroy past variables, arguments, labels, errors and output for good");
   const auto flags = std::make_shared<EraseFlags>();
   command->add_option("--service", flags->services, "Past specs and output of this service, which may be removed")
       ->allow_extra_args(false);
   command->add_option("--stack", flags->stacks, "The same for all services that this stack has or had")
       ->allow_extra_args(false);
-  command->add_option("--task", flags->tasks, "The logged output of this task")->allow_extra_args(false);
+  command->add_option("--task", flags->tasks, "The output and the error of this task")->allow_extra_args(false);
+  command->add_option("--access", flags->accesses, "Logged programs and refusals about this container or other object")
+      ->allow_extra_args(false);
   command->add_flag("--only-output", flags->only_output, "Leave the specs as they are");
   command->add_flag("--dry-run", flags->dry_run, "Only show what would be erased");
   command->add_flag("-y,--yes", flags->yes, "Do not ask for confirmation");
-  command->add_option("--wait", flags->wait, "How long to wait for the managers (default 5m)");
+  command->add_option("--wait", flags->wait, "How long to wait for the nodes (default 5m)");
   command->add_option("--format", flags->format, "Format output: table or json");
   command->callback([=, &session] { session.action = [=, &session] { return erase_as_typed(session, *flags); }; });
 }

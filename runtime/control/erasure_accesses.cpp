@@ -1,0 +1,33 @@
+#include "runtime/control/erasure_accesses.h"
+
+#include <algorithm>
+
+#include "events/domain/erased_values.h"
+#include "events/domain/erasure.h"
+
+namespace skein {
+
+Result<void> plan_access_erasure(const ErasureSource& source, const std::set<std::string>& objects, ErasurePlan& plan) {
+  constexpr std::size_t kShortContainerId = 12;
+  const auto is_chosen = [&objects](const Event& event) {
+    return event.has_access_logged() && has_values(event) &&
+           (objects.contains(event.id()) || objects.contains(event.id().substr(0, kShortContainerId)) ||
+            objects.contains(event.access_logged().name()));
+  };
+  ServiceErasure report;
+  const Result<void> read = source.each_record({{type_term(Event::kAccessLogged)}}, [&](const Record& record) {
+    if (std::ranges::none_of(record.events(), is_chosen)) return;
+    if (is_erased(record)) return report.set_erased_before(report.erased_before() + 1);
+    if (!can_be_erased(record)) {
+      report.set_not_hidden(report.not_hidden() + 1);
+      return report.set_last_not_hidden(record.index());
+    }
+    if (report.accesses() % erasure::kEntriesAtOnce == 0) plan.commands.emplace_back();
+    plan.commands.back().mutable_erased()->add_records(record.index());
+    report.set_accesses(report.accesses() + 1);
+  });
+  if (read && report.ByteSizeLong() > 0) *plan.report.add_services() = std::move(report);
+  return read;
+}
+
+}  // namespace skein
