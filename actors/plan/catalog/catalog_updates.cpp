@@ -13,6 +13,8 @@
 namespace skein::plan {
 namespace {
 
+constexpr std::string_view kNodeMetaPrefix = "catalog.";  // other labels are not for readers
+
 constexpr std::size_t kIdPart = 8;  // characters of a node's id, appended to a host name that is not unique
 
 std::string host_of(const std::string& addr) {
@@ -87,7 +89,9 @@ void CatalogUpdates::node_is(const Node& node) {
   KnownNode now;
   now.shown.set_id(node.id());
   now.shown.set_addr(host_of(node.status().addr()));
-  *now.shown.mutable_labels() = node.spec().labels();
+  for (const Label& label : node.spec().labels())
+    if (label.key().starts_with(kNodeMetaPrefix) && label.key() != kNodeMetaPrefix)
+      (*now.shown.add_labels() = label).mutable_key()->erase(0, kNodeMetaPrefix.size());
   now.shown.set_ready(node.status().state() == NodeStatus::READY);
   if (node.role() == MANAGER) now.shown.set_manager_addr(node.manager().addr());
   now.hostname = node.description().hostname();

@@ -12,8 +12,7 @@ namespace skein::plan {
 namespace {
 
 constexpr std::string_view kPrefix = "SERVICE_";
-constexpr std::array<std::string_view, 8> kPasswordWords{"passw", "_pass_",     "_pwd_", "secret",
-                                                         "token", "credential", "_key_", "apikey"};
+constexpr std::array<std::string_view, 4> kKeysOfVariables{"name", "tags", "id", "ignore"};
 
 struct Setting {
   std::string value;
@@ -86,11 +85,11 @@ std::vector<PortConfig> published(const RegistrationFacts& facts) {
   return ports;
 }
 
-// Applications have variables such as SERVICE_PASSWORD_DB that are not meant for the catalog.
-bool names_a_password(std::string_view name) {
-  const std::string words = lower_case(name) + "_";
-  return std::ranges::any_of(kPasswordWords,
-                             [&](std::string_view word) { return words.find(word) != std::string::npos; });
+// Applications have variables such as SERVICE_DATABASE_URL that are not meant for the catalog.
+bool is_for_catalog(std::string_view key) {
+  if (const std::size_t bar = key.find('_'); bar != std::string_view::npos && is_number(key.substr(0, bar)))
+    key.remove_prefix(bar + 1);
+  return std::ranges::contains(kKeysOfVariables, lower_case(key));
 }
 
 }  // namespace
@@ -98,7 +97,7 @@ bool names_a_password(std::string_view name) {
 void add_variable(std::string_view variable, RegistrationFacts& into) {
   const std::size_t equals = variable.find('=');
   if (equals == std::string_view::npos || !variable.starts_with(kPrefix)) return;
-  if (names_a_password(variable.substr(0, equals))) return;
+  if (!is_for_catalog(variable.substr(kPrefix.size(), equals - kPrefix.size()))) return;
   into.settings.emplace_back(variable.substr(0, equals), variable.substr(equals + 1));
 }
 

@@ -22,7 +22,7 @@ struct RegistrationFacts {
   std::string name = {};                                      // unless a setting gives one; empty: that of the image
 };
 
-// Parses "KEY=value"; ignores text without '='.
+// Parses "KEY=value"; takes only SERVICE_[PORT_]NAME, TAGS, ID and IGNORE.
 void add_variable(std::string_view variable, RegistrationFacts& into);
 
 // In the order of the container ports. Ports that are published on a loopback address only are left out, because other
