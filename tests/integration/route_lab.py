@@ -21,6 +21,11 @@ def route_labels(flag="--label", **labels):
             for word in (flag, "skein.http.%s=%s" % (key.replace("__", ".").replace("_", "-"), value))]
 
 
+def make_entry_nodes(manager, *workers):
+    for worker in workers:
+        manager.docker("node", "update", "--label-add", "skein.entry=true", worker.name)
+
+
 def create_site(manager, name, *flags, status=0, program=SITE, **labels):
     # Sorted as `docker service update` sorts them, which a leader of release 0.2 would take for a change.
     places = sorted((("/usr", "/usr"), ("/usr/lib", "/lib"), ("/usr/lib64", "/lib64"), (program, "/site.py")))

@@ -11,6 +11,7 @@ from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "integration"))
 from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-import-position
+from route_lab import proxy_pid, route_labels  # noqa: E402  pylint: disable=wrong-import-position
 
 VOLUME = ("--mount", "type=volume,src=data,dst=/data")
 
@@ -141,6 +142,21 @@ class LogLevelTest(unittest.TestCase):
     def settings(self) -> dict[str, str]:
         rows = self.first.skein("setting", "ls", "--format", "{{.Name}} {{.Value}}", status=None).splitlines()
         return dict(row.split() for row in rows)
+
+    def test_a_worker_that_serves_routes_goes_on_without_a_break(self) -> None:
+        self.first.program = self.second.program = unpacked("skeind", self.first.home, "236ebd86")
+        self.found()
+        self.second.join(self.first)
+        self.first.create("web", *route_labels(host="web.test", port=80, https="off"))
+        wait_until(lambda: self.second.curl("-fH", "Host: web.test", self.second.address)[0] == 0, self.second.log)
+        proxy = proxy_pid(self.second)
+        self.first.stop()
+        self.first.program = None
+        self.first.start()
+        wait_until(lambda: "http.managers-only on" in self.first.skein("log", "tail", status=None), self.first.log)
+        wait_until(lambda: self.first.skein("route", "nodes").count("serving") == 2, self.first.log)
+        self.assertEqual(self.first.get("/nodes/" + self.second.name)["Spec"]["Labels"], {"skein.entry": "upgraded"})
+        self.assertEqual(proxy_pid(self.second), proxy)
 
     def test_settings_and_images_become_safe_with_the_last_manager_and_no_task_restarts(self) -> None:
         def upgrade(host: Any, program: str | None) -> None:

@@ -17,7 +17,7 @@ from typing import Iterator
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tests", "integration"))
 from lab import Daemon, Lab, wait_until  # noqa: E402
-from route_lab import Client, create_site  # noqa: E402
+from route_lab import Client, create_site, make_entry_nodes  # noqa: E402
 
 ROUNDS = 5
 DEFAULTS = "defaults\n mode http\n timeout connect 2s\n timeout client 60s\n timeout server 60s\n"
@@ -104,6 +104,7 @@ def time_label(nodes: list[Daemon], client: Client, name: str, status: int, **op
 
 def change(lab: Lab, sizes: list[int]) -> None:
     nodes = lab.swarm(1, 2)
+    make_entry_nodes(*nodes)
     client = Client(lab.outside())
     create_site(nodes[0], "site", host="site.test", port=80)
     nodes[0].docker("secret", "create", "users", "-", typed="ann:$6$salt$hash")

@@ -118,6 +118,27 @@ class FirewallTest(TwoNetworks):
         self.assertEqual(self.on_node("sysctl -n net.ipv6.conf.docker0.accept_ra"), "0\n")
         self.assertNotIn("not applied", self.node.log())
 
+    def test_the_users_chain_holds_for_ipv6_clients(self):
+        self.on_node("ip addr add fd77::1/64 dev eth0 nodad")
+        run(self.near, "ip addr add fd77::99/64 dev eth0 nodad")
+        self.node.start()
+        self.serve("-p", "8081:80")
+        self.reaches(self.near, "fd77::1", 8080)
+        rule = "DOCKER-USER -i eth0 ! -s 192.0.2.0/24 -p tcp -m conntrack --ctorigdstport 8080 --ctdir ORIGINAL -j DROP"
+        self.on_node("iptables -I " + rule)
+        wait_until(lambda: not connects(self.near, "fd77::1", 8080), "the port is closed by IPv6, too")
+        self.reaches(self.near, "fd77::1", 8081)
+        self.reaches(self.node.netns, "::1", 8080)
+        self.on_node("ip6tables -I DOCKER-USER -s fd77::99 -j ACCEPT")
+        self.reaches(self.near, "fd77::1", 8080)
+        self.on_node("ip6tables -F DOCKER-USER; iptables -I DOCKER-USER -i eth0 -p tcp -j DROP")
+        wait_until(lambda: not connects(self.near, "fd77::1", 8081), "all ports are closed")
+        self.node.docker("run", "-d", "--stop-signal", "KILL", "-p", "8082:80", SHELL, "httpd", "-f")
+        self.assertFalse(connects(self.near, "fd77::1", 8082), "a new port is closed from the start")
+        self.on_node("iptables -F DOCKER-USER")
+        wait_until(lambda: "SKEIN" not in self.on_node("ip6tables -S"), "Skein's rules are gone")
+        self.reaches(self.near, "fd77::1", 8082)
+
     def test_beside_the_rules_of_others(self):
         """Rules that drop everything give way to containers, and rules that name somebody hold."""
         self.on_node("iptables -P FORWARD DROP; iptables -A FORWARD -s %s -p tcp --syn -j DROP;"

@@ -5,7 +5,7 @@ import time
 import unittest
 
 from lab import Lab, binary, wait_until
-from route_lab import Client, create_site, route_labels
+from route_lab import Client, create_site, make_entry_nodes, route_labels
 
 
 class CanaryFaultsTest(unittest.TestCase):
@@ -40,6 +40,7 @@ class CanaryFaultsTest(unittest.TestCase):
     def test_a_version_whose_requests_enter_by_a_node_without_a_daemon(self):
         entry = self.lab.host().start()
         entry.join(self.node, "worker", "--availability", "drain")
+        make_entry_nodes(self.node, entry)
         self.node.create("web", "--label=skein.canary=50%:manual", *route_labels(host="web.test", port=80, https="off"))
         self.client.wait_for(entry, "web.test")
         self.node.docker("service", "update", "--detach", "--env-add", "FAIL_EVERY=1", "web")

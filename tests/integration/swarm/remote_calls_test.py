@@ -98,6 +98,16 @@ class RemoteCallsTest(unittest.TestCase):
         self.manager.docker("kill", self.whole, status=1)
         self.assertIn("No such container", self.manager.stderr)
 
+    def test_an_archive_has_the_same_entries_as_on_the_node(self):
+        self.manager.docker("exec", self.name, "sh", "-ec",
+                            "mkdir -p /odd/%s; cd /odd; echo 1 >é; ln é same; ln -s /é link; mkfifo pipe;"
+                            r"echo 2 >$(printf 'a\376')" % ("d" * 200))
+        for path in ("/odd", "/odd/.", "/odd/link", "/odd/é"):
+            here, there = (subprocess.check_output(["sh", "-c", 'docker -H unix://$0 cp $1 - | tar tv', node.socket,
+                                                    self.name + ":" + path]) for node in (self.manager, self.worker))
+            self.assertEqual(here, there)
+            self.assertTrue(here)
+
     def test_short_names(self):
         second, near = self.container("web", 2), self.container("near", 2)
         for typed, container in (("web", self.whole), ("web.1", self.whole), ("web.2", second[0]), ("near.2", near[0]),

@@ -5,7 +5,7 @@ import signal
 import unittest
 
 from lab import Lab, wait_until
-from route_lab import Client, Load, create_site, proxy_pid, proxy_workers, route_labels
+from route_lab import Client, Load, create_site, make_entry_nodes, proxy_pid, proxy_workers, route_labels
 
 
 class RouteChangesTest(unittest.TestCase):
@@ -16,6 +16,7 @@ class RouteChangesTest(unittest.TestCase):
     def start(self, managers, workers, replicas):
         self.nodes = self.lab.swarm(managers, workers)
         self.manager = self.nodes[0]
+        make_entry_nodes(self.manager, *self.nodes[managers:])
         self.client = Client(self.lab.outside())
         create_site(self.manager, "shop", "--replicas", str(replicas), "--update-monitor", "1s", host="shop.test",
                     port=80,
@@ -142,6 +143,7 @@ class RouteChangesTest(unittest.TestCase):
         manager.docker("network", "create", "--ingress", "--driver", "overlay", "--subnet", "10.200.0.0/29", "small")
         worker, client = self.lab.host().start(), Client(self.lab.outside())
         worker.join(manager)
+        make_entry_nodes(manager, worker)
         for name, replicas in (("shop", "1"), ("admin", "0")):
             create_site(manager, name, "--replicas", replicas, "--constraint", "node.role==manager",
                         host=name + ".test", port=80, https="off")
@@ -160,6 +162,7 @@ class RouteChangesTest(unittest.TestCase):
 
     def test_a_client_within_the_ingress_subnet_is_not_taken_for_a_proxy(self):
         nodes, client = self.lab.swarm(1, 1), Client(self.lab.outside())
+        make_entry_nodes(*nodes)
         nodes[0].docker("network", "rm", "ingress", typed="y\n")
         subnet = client.address.rsplit(".", 1)[0] + ".128/25"
         nodes[0].docker("network", "create", "--ingress", "--driver", "overlay", "--subnet", subnet, "overlapping")

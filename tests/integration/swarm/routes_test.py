@@ -7,7 +7,7 @@ import subprocess
 import unittest
 
 from lab import Lab, wait_until
-from route_lab import Client, create_site, in_namespace, proxy_pid, proxy_workers, route_labels
+from route_lab import Client, create_site, in_namespace, make_entry_nodes, proxy_pid, proxy_workers, route_labels
 
 GRPC_CLIENT = """
 import grpc, sys
@@ -34,6 +34,7 @@ class RoutesTest(unittest.TestCase):
         cls.lab = Lab()
         cls.addClassCleanup(cls.lab.clean)
         cls.manager, cls.worker = cls.lab.swarm(1, 1)
+        make_entry_nodes(cls.manager, cls.worker)
         cls.client, cls.other = Client(cls.lab.outside()), Client(cls.lab.outside())
         assert proxy_pid(cls.worker) is None and cls.client.ask(cls.worker, "shop.test").status == 0
         cls.create("shop", host="Shop.test, *.shops.test", port=80, https="optional")
@@ -318,11 +319,12 @@ class RoutesTest(unittest.TestCase):
         self.assertNotIn("mesh:", self.manager.log() + self.worker.log())
 
     def test_a_label_chooses_the_entry_nodes_and_a_taken_port_is_reported(self):
-        self.manager.docker("node", "update", "--label-add", "skein.entry=true", self.manager.name)
+        self.manager.docker("node", "update", "--label-rm", "skein.entry", self.worker.name)
         wait_until(lambda: proxy_pid(self.worker) is None, "the worker's proxy ends")
         self.assertEqual(self.status("shop.test"), 0)
         self.client.wait_for(self.manager, "shop.test")
         with in_namespace(self.worker.netns, lambda: socket.create_server(("", 443))):
+            make_entry_nodes(self.manager, self.worker)
             self.manager.docker("node", "update", "--label-add", "skein.entry=false", self.manager.name)
             self.addCleanup(self.manager.docker, "node", "update", "--label-rm", "skein.entry", self.manager.name)
             wait_until(lambda: proxy_pid(self.manager) is None, "the manager's proxy ends")
@@ -339,6 +341,7 @@ class RoutesTest(unittest.TestCase):
             self.assertIn("must be true or false", self.manager.stderr)
         self.addCleanup(self.client.wait_for, self.worker, "shop.test")
         self.addCleanup(self.wait_for_nodes)
+        self.addCleanup(make_entry_nodes, self.manager, self.worker)
         for host in (self.manager, self.worker):
             self.manager.docker("node", "update", "--label-add", "skein.entry=false", host.name)
             self.addCleanup(self.manager.docker, "node", "update", "--label-rm", "skein.entry", host.name)

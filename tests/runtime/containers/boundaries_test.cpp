@@ -9,6 +9,7 @@
 
 #include <fstream>
 
+#include "runtime/containers/files/docker_files.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/files/tree_copy.h"
 #include "runtime/containers/files/volume_mount.h"
@@ -33,6 +34,15 @@ class BoundariesTest : public ExecutorTest {
     std::ofstream{path} << text;
   }
 };
+
+TEST_F(BoundariesTest, ALinkAtDevIsReplacedByAFolder) {
+  fs::create_directories(root_ / "image");
+  write(root_ / "outside/null", "host");
+  fs::create_directory_symlink(root_ / "outside", root_ / "image/dev");
+  for (int start = 0; start < 2; ++start) ASSERT_TRUE(add_docker_files(root_ / "image"));
+  EXPECT_TRUE(fs::is_directory(fs::symlink_status(root_ / "image/dev")));
+  EXPECT_TRUE(fs::is_regular_file(root_ / "outside/null"));
+}
 
 // The runtime looks a source up by its name when it creates the container: what the plan has found must be it.
 TEST_F(BoundariesTest, AFolderOfAVolumeThatBecomesALinkAfterThePlanDoesNotLeadOut) {
