@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <tuple>
 #include <utility>
+#include <iterator>
 
 #include "actors/plan/service/slots.h"
 #include "events/domain/local_moves.h"
@@ -164,8 +165,15 @@ std::vector<VolumePlacePublisher::Message> VolumePlacePublisher::plan_expiry(std
   std::vector<Message> messages;
   for (const auto& [node_id, copies] : old_copies_) {
     Message message{{}, {node_id}};
-    for (const OldVolumeCopy& copy : copies)
-      if (copy.used_at_ns() + old_copies::kKeep_ns <= now_ns && expires(copy)) message.places.add_expired(copy.name());
+    std::map<std::string, std::int64_t> newest_ns;  // by volume; only that copy is kept for the whole time
+    const auto volume_of = [](const OldVolumeCopy& copy) { return copy.name().substr(0, copy.name().rfind('.')); };
+    std::vector<OldVolumeCopy> expiring;
+    std::ranges::copy_if(copies, std::back_inserter(expiring), [this](const auto& copy) { return expires(copy); });
+    for (const OldVolumeCopy& copy : expiring)
+      newest_ns[volume_of(copy)] = std::max(newest_ns[volume_of(copy)], copy.used_at_ns());
+    for (const OldVolumeCopy& copy : expiring)
+      if (copy.used_at_ns() + old_copies::kKeep_ns <= now_ns || copy.used_at_ns() < newest_ns[volume_of(copy)])
+        message.places.add_expired(copy.name());
     if (!message.places.expired().empty()) messages.push_back(std::move(message));
   }
   return messages;

@@ -250,12 +250,9 @@ Result<void> LocalMoves::set_aside(const VolumeMove& move) {
   if (const auto noted = read_file(marker); noted && *noted != inode) return {};
   const auto is_unused = [&](const auto&) { return check_unused(move.volume(), move.from_hostname(), false); };
   if (auto unused = is_unused(0); !unused) return unused;
-  const std::string aside = move.volume() + ".moved-away";
-  if (const Result<Volume> earlier = options_.volumes.find(aside); earlier && check_plain(*earlier, {}))
-    (void)options_.volumes.remove(aside);
   (void)replace_file(marker, inode);  // a full disk is a reason to move, and must not prevent it
   options_.volumes.absences().note_move({move.volume(), move.from(), move.index()}, move.to_hostname());
-  return options_.volumes.rename(move.volume(), free_name(aside), is_unused);
+  return options_.volumes.rename(move.volume(), free_name(move.volume() + ".moved-away"), is_unused);
 }
 
 Result<void> LocalMoves::forget(const VolumeMove& move) {

@@ -137,6 +137,21 @@ TEST_F(PlacePublisherTest, AnOldCopyExpiresOnlyWhileItsDataIsInUseElsewhere) {
   EXPECT_THAT(expired(), IsEmpty()) << "the task may have begun with an empty volume";
 }
 
+TEST_F(PlacePublisherTest, OnlyTheNewestCopyOnANodeIsKeptForTheWholeTime) {
+  set_homes({"data"});
+  run_task();
+  VolumeHoldings holdings;
+  for (const char* name : {"data.moved-away", "data.moved-away-2", "data.before-move"}) {
+    OldVolumeCopy& copy = *holdings.add_old_copies();
+    copy.set_name(name);
+    copy.set_used_at_ns(holdings.old_copies_size());
+  }
+  publisher_.on_holdings("b", holdings);
+  EXPECT_THAT(expired(10), ElementsAre("data.moved-away"));
+  set_homes({"data"}, "c");
+  EXPECT_THAT(expired(10), IsEmpty());
+}
+
 TEST_F(PlacePublisherTest, TheCopyFromBeforeAnAdoptionStaysIfTheVolumeWasCreatedAgain) {
   hear("a", 0, {"data.before-skein"});
   run_task();

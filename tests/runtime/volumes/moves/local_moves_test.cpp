@@ -298,8 +298,9 @@ TEST_F(LocalMovesTest, TheSourceIsSetAsideOnce) {
   from.create("db", "true");
   EXPECT_EQ(refusal(from, Job::set_aside), "");
   EXPECT_EQ(refusal(from, Job::forget), "");
-  EXPECT_THAT(from.entries(), ElementsAre(".absences", "db", "db.moved-away"));
-  EXPECT_EQ(from.sh("cat a", "db.moved-away"), "data\n");
+  EXPECT_THAT(from.entries(), ElementsAre(".absences", "db", "db.moved-away", "db.moved-away-2"));
+  EXPECT_EQ(from.sh("cat a", "db.moved-away"), "earlier\n") << "it may be the only copy of data that was given up";
+  EXPECT_EQ(from.sh("cat a", "db.moved-away-2"), "data\n");
 }
 
 TEST_F(LocalMovesTest, AVolumeThatDoesNotExistMovesAsNothing) {
