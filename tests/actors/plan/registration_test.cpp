@@ -36,10 +36,11 @@ TEST(Registration, AServiceIsCalledAsItsImageWithoutPathTagAndDigest) {
   EXPECT_EQ(name_of_image("redis:7@sha256:0123"), "redis");
 }
 
-TEST(Registration, VariablesThatNamePasswordsAreNoMetadata) {
-  const auto services = registered(
-      {"SERVICE_PASSWORD_DB=s3cret", "SERVICE_80_TOKEN=s3cret", "SERVICE_API_KEY=s3cret", "SERVICE_COMPASS=north"},
-      {made_port(80, 8080)});
+TEST(Registration, VariablesAreNoMetadata) {
+  const auto services =
+      registered({"SERVICE_DATABASE_URL=s3cret", "SERVICE_80_DSN=s3cret", "SERVICE_DB_NAME=s3cret",
+                  "SERVICE_NAME_OLD=s3cret", "PASSWORD=s3cret", "SERVICE_=s3cret", "SERVICE_80_Tags=north"},
+                 {made_port(80, 8080)});
   ASSERT_EQ(services.size(), 1U);
   EXPECT_EQ(services[0].DebugString().find("s3cret"), std::string::npos);
   EXPECT_NE(services[0].DebugString().find("north"), std::string::npos);
@@ -100,9 +101,11 @@ TEST(Registration, AnyTextIgnoresAlsoFalse) {
   EXPECT_EQ(services[0].inner_port(), 81U);
 }
 
-TEST(Registration, OtherSettingsAreMetadataAndOtherVariablesStaySecret) {
-  const auto services = registered({"SERVICE_Region=north", "SERVICE_80_CHECK_HTTP=/", "PASSWORD=secret", "SERVICE_"},
-                                   {made_port(80, 8080)});
+TEST(Registration, OtherLabelsWithThePrefixAreMetadata) {
+  RegistrationFacts facts;
+  facts.settings = {{"SERVICE_Region", "north"}, {"SERVICE_80_CHECK_HTTP", "/"}, {"password", "secret"}};
+  facts.ports = {made_port(80, 8080)};
+  const auto services = services_of(facts);
   ASSERT_EQ(services.size(), 1U);
   ASSERT_EQ(services[0].meta_size(), 2);
   EXPECT_EQ(services[0].meta(0).key() + "=" + services[0].meta(0).value(), "check_http=/");

@@ -1,5 +1,4 @@
 """`skein log erase` on real managers, and `skein log verify` on stopped ones, copies and backups."""
-import glob
 import hashlib
 import json
 import os
@@ -8,6 +7,7 @@ import shutil
 import subprocess
 import unittest
 
+import sealed_backup
 import sealed_bytes
 import shell_image
 from lab import Lab, binary, wait_until
@@ -53,7 +53,7 @@ def unpacked_backup(node, name):
     folder = os.path.join(node.home, name)
     node.skein("backup", folder + ".tar")
     os.mkdir(folder)
-    subprocess.run(["tar", "-xf", folder + ".tar", "-C", folder], check=True)
+    subprocess.run(["tar", "-x", "-C", folder], input=sealed_backup.unsealed(folder + ".tar"), check=True)
     return folder
 
 
@@ -121,7 +121,7 @@ class EraseTest(unittest.TestCase):
         second.skein("rehearse", binary("skein"), "log", "erase", "--stack", "shop", "--yes", status=None)
         self.assertIn("cannot be erased in a rehearsal", second.stderr)
         plan = second.skein("log", "erase", "--stack", "shop", "--dry-run")
-        for words in ("the values of 2 specs (PASSWORD)", "cannot be rolled back", "the output of 1 failed task",
+        for words in ("the values of 2 specs (PASSWORD)", "cannot be rolled back", "logged output of 1 failed task",
                       "the values of the current spec (PASSWORD)", ", removed)"):
             self.assertIn(words, plan)
         wait_until(lambda: "Unreachable" in second.docker("node", "ls"), second.log)
@@ -135,9 +135,6 @@ class EraseTest(unittest.TestCase):
         late.join(first, "manager")
         again = ("log", "erase", "--stack", "shop", "--yes")
         wait_until(lambda: "Erased on 4 managers" in first.skein(*again, status=None), late.log, 60)
-        # The manual's step for the output that a node keeps.
-        for kept in wait_until(lambda: glob.glob(first.data_root + "/output/*/"), first.log):
-            shutil.rmtree(kept)
         for node in (first, away, late):
             self.assert_gone(node, before.get(node))
         self.assertEqual(first.wait_running("shop_db", 1)[0]["ID"], task)

@@ -1,12 +1,10 @@
 """Values that may be passwords reach only those who may run containers. Each has the mark "s3cret" here."""
-import base64
-import json
 import os
 import re
 import unittest
 
 import certificates
-import operations
+import reader_views
 import shell_image
 from lab import Lab, wait_until
 
@@ -16,13 +14,10 @@ MARKED = ["--env", "PASSWORD=s3cret-env", "--health-cmd", "true s3cret-health", 
           "type=volume,src=data,dst=/v,volume-opt=type=tmpfs,volume-opt=device=s3cret-mount"]
 PLACES = {"s3cret-" + place for place in ("env", "health", "log", "mount", "arg", "output")}
 FAILING = "echo s3cret-out$(echo put); exit 3 # s3cret-arg"
-OF_SERVICE = ("/data/tasks", "/data/versions", "/data/samples")
 
 
 def marks_in(text):
-    """Claims hold their records in base64."""
-    for block in re.findall(r'"record": ?"([A-Za-z0-9+/=]+)"', text):
-        text += base64.b64decode(block).decode(errors="replace")
+    text = reader_views.with_claims_decoded(text)
     return {place for place in PLACES if place in text} | ({MARK} if MARK in text else set())
 
 
@@ -56,27 +51,7 @@ class HiddenValuesTest(unittest.TestCase):
                               *certificates.curl_flags(self.node.home, client), *flags)[1]
 
     def all_of_the_console(self, get, service, task):
-        """What each route with data answers about each object, record and moment."""
-        last = json.loads(get("/data/cluster"))["index"]
-        targets = []
-        for operation in operations.all_operations():
-            path = operation["path"]
-            if operation["listener"] != "console" or not path.startswith("/data/") or path == "/data/changes":
-                continue
-            if "{kind}" in path:
-                targets += [path.format(kind="service", id=service), path.format(kind="task", id=task)]
-            elif path == "/data/compare":
-                targets += ["%s?from=%d" % (path, index) for index in range(1, last)]
-            elif path == "/data/plan":
-                targets += ["%s?at=%d" % (path, index) for index in range(1, last)]
-            elif path == "/data/containers":
-                targets.append(path + "?node=" + json.loads(get("/data/cluster"))["nodes"][0]["id"])
-            elif path == "/data/record":
-                targets += ["%s?index=%d" % (path, index) for index in range(1, last + 1)]
-            else:
-                targets.append(path + "?service=" + service if path in OF_SERVICE else path)
-        return "\n".join(get(target) for target in targets + ["%s&at=%d" % (each + "?" * ("?" not in each), last - 1)
-                                                              for each in targets if "/record" not in each])
+        return reader_views.all_of_the_console(get, [("service", service), ("task", task)])
 
     def assert_hidden(self, text):
         self.assertEqual(marks_in(text), set())
@@ -106,8 +81,9 @@ class HiddenValuesTest(unittest.TestCase):
         node.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
         shell_image.load(node)
         service, task = self.run_marked(node)
-        self.assert_hidden(self.all_of_the_console(lambda path: node.curl("http://127.0.0.1:8800" + path)[1], service,
-                                                   task))
+        bearer = ("-H", "Authorization: Bearer " + node.skein("access", "create", "bob", "--read-only"))
+        self.assert_hidden(self.all_of_the_console(lambda path: node.curl("http://127.0.0.1:8800" + path, *bearer)[1],
+                                                   service, task))
 
     def test_shipped_events_have_none(self):
         path = os.path.join(self.node.home, "shipped")

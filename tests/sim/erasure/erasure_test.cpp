@@ -215,7 +215,7 @@ TEST_F(ErasureTest, WhatCannotBeErasedIsCountedAndStays) {
   const EraseReport report = erase("db");
   EXPECT_EQ(report.services(0).not_hidden(), 1U);
   EXPECT_EQ(report.services(0).in_use(), 1U);
-  EXPECT_TRUE(report.logged().empty());
+  EXPECT_EQ(report.services(0).specs(), 0U);
 }
 
 TEST_F(ErasureTest, APlanIsRefusedAfterAnUpdateOrARollback) {
