@@ -307,6 +307,39 @@ class OneMachineTest(unittest.TestCase):
         self.assertNotIn("old", lab.machine("ls", "-q"))
 
 
+class ExportTest(unittest.TestCase):
+    def test_an_exported_machine_opens_no_other_one(self) -> None:
+        """Both hosts accept the same SSH key, as with `--generic-ssh-key ~/.ssh/id_rsa`."""
+        lab = self.enterContext(MachineLab())
+        lab.machine("create", "one", "two")
+        key, guest = os.path.join(lab.store, "machines", "one", "id_rsa"), os.path.join(lab.home, "guest")
+        with open(key + ".pub", encoding="ascii") as file:
+            lab.machine("ssh", "two", "echo '%s' >>.ssh/authorized_keys" % file.read().strip())
+        lab.machine("create", "-d", "generic", "--generic-ip-address", lab.machine("ip", "one"), "--generic-ssh-key",
+                    key, "shared")
+        lab.machine("-s", guest, "import", typed=lab.machine("export", "shared"))
+        own = os.path.join(guest, "machines", "shared")
+
+        def opens(folder: str, name: str, pair: tuple[str, str] = ("cert.pem", "key.pem")) -> tuple[bool, bool]:
+            address = lab.machine("ip", name)
+            engine = lab.run("curl", "-sk", "--cert", folder + "/" + pair[0], "--key", folder + "/" + pair[1],
+                             "https://%s:2376/_ping" % address, status=None)
+            login = lab.run("ssh", "-F", "none", "-i", folder + "/id_rsa", "-oIdentitiesOnly=yes", "-oBatchMode=yes",
+                            "-oStrictHostKeyChecking=no", "-oUserKnownHostsFile=/dev/null", "root@" + address,
+                            "echo in", status=None)
+            return engine == "OK", login == "in"
+        self.assertEqual(opens(os.path.join(lab.store, "machines", "shared"), "two"), (True, True))
+        self.assertEqual(opens(own, "one"), (True, True))
+        self.assertEqual(opens(own, "two"), (False, False))
+        self.assertEqual(opens(own, "two", ("server.pem", "server-key.pem")), (False, False))
+        lab.machine("regenerate-certs", "-f", "shared")
+        lab.machine("-s", guest, "provision", "shared")
+        self.assertEqual(lab.machine("-s", guest, "ls", "--format", "{{.State}}{{.Error}}"), "Running")
+        self.assertEqual(lab.docker("shared", "info", "--format", "{{.Name}}"), "shared")
+        self.assertEqual(lab.run("docker", "--tlsverify", "-H", lab.machine("url", "shared"), "info", "--format",
+                                 "{{.Name}}", DOCKER_CERT_PATH=own), "shared")
+
+
 def wrong_key(folder: str) -> str:
     """-> path of the public half of a new key"""
     path = os.path.join(folder, "wrong-host")

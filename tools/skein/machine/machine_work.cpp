@@ -65,12 +65,13 @@ Result<std::string> MachineWork::secret(const DriverFlag& flag) const {
                  flag.variable + ", or " + flag.variable + "_FILE to the path of a file with it");
 }
 
-Result<std::string> MachineWork::public_key() {
-  const std::string path = folder_ + "/id_rsa";
+Result<std::string> MachineWork::public_key() { return make_ssh_key(folder_ + "/id_rsa", name()); }
+
+Result<std::string> make_ssh_key(const std::string& path, const std::string& comment) {
   if (!std::filesystem::exists(path + ".pub")) {
     std::filesystem::remove(path);  // half of a pair
     const auto made = run(
-        {.words = {"ssh-keygen", "-q", "-t", "rsa", "-b", "2048", "-m", "PEM", "-N", "", "-C", name(), "-f", path}});
+        {.words = {"ssh-keygen", "-q", "-t", "rsa", "-b", "2048", "-m", "PEM", "-N", "", "-C", comment, "-f", path}});
     if (!made) return made.refusal();
     if (made->code != 0) return Refusal{Errc::fault, "cannot make an SSH key: " + made->cause()};
   }

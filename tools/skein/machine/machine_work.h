@@ -76,4 +76,7 @@ class MachineWork {
   const DriverOptions typed_;
 };
 
+// Makes a pair at `path` and PATH.pub unless it exists. -> the public key
+Result<std::string> make_ssh_key(const std::string& path, const std::string& comment);
+
 }  // namespace skein::cli

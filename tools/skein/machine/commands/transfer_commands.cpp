@@ -1,6 +1,7 @@
 // machine export, import: machines with their keys, as one file for another computer.
 #include <CLI/CLI.hpp>
 #include <array>
+#include <filesystem>
 #include <istream>
 #include <iterator>
 #include <memory>
@@ -8,6 +9,7 @@
 #include "events/base/files.h"
 #include "events/base/text_file.h"
 #include "tools/skein/machine/commands/machine_commands.h"
+#include "tools/skein/machine/provision/provisioner.h"
 
 namespace skein::cli {
 namespace {
@@ -19,19 +21,41 @@ constexpr std::array kMovedFiles{"id_rsa.pub", "known_hosts", "ca.pem",         
                                  "key.pem",    "server.pem",  "server-key.pem", kKeyFile};
 constexpr const char* kAuthorityKeyFile = "ca-key.pem";
 
+// The store's client key, and perhaps its SSH key, open other machines, too. So `files` get new ones in their place.
+Result<void> put_guest_keys(const MachineRun& run, KnownMachine& machine, Json& files) {
+  if (!machine.driver.has_ssh() && !files.contains("key.pem")) return {};
+  if (!machine.driver.has_ssh())
+    return Refusal{Errc::unimplemented,
+                   "this machine cannot get a key of its own, because it has no SSH. With "
+                   "--with-ca-key, the file opens all machines of this store"};
+  const auto lock = run.store().lock(machine.work.name());
+  if (!lock) return lock.refusal();
+  const std::string folder = machine.work.folder() + "/guest";
+  std::error_code ignored;
+  std::filesystem::remove_all(folder, ignored);  // of an export that was interrupted
+  std::filesystem::create_directory(folder, ignored);
+  const Result<void> admitted = Provisioner{machine.work, machine.driver, run.certs()}.admit_guest(folder);
+  for (const char* name : {"cert.pem", "key.pem", "id_rsa.pub", kKeyFile}) files[name] = read_text(folder + "/" + name);
+  std::filesystem::remove_all(folder, ignored);
+  if (admitted) return {};
+  return Refusal{admitted.refusal().code, "cannot give the machine a key for the export: " + admitted.refusal().text};
+}
+
 Result<Json> exported_machine(const MachineRun& run, KnownMachine& machine, bool with_authority_key) {
   if (machine.driver.name() == std::string_view{"local"})
     return Refusal{Errc::unimplemented, "a local machine is part of this computer, so it cannot be exported"};
   Json out = Json::object();
   for (const char* name : kMovedFiles)
     if (const auto text = read_file(machine.work.folder() + "/" + name)) out[name] = *text;
-  if (const std::string key = with_authority_key ? run.certs().authority_key_of(machine.work) : ""; !key.empty())
-    out[kAuthorityKeyFile] = key;
   MachineRecord record = machine.record;
-  if (const std::string path = machine.work.path_of(record.field("SSHKeyPath")); !path.empty()) {
-    out[kKeyFile] = read_text(path);
-    record.fields()["SSHKeyPath"] = "machines/" + record.name() + "/" + kKeyFile;
+  if (with_authority_key) {
+    if (const std::string key = run.certs().authority_key_of(machine.work); !key.empty()) out[kAuthorityKeyFile] = key;
+    if (const std::string path = machine.work.path_of(record.field("SSHKeyPath")); !path.empty())
+      out[kKeyFile] = read_text(path);
+  } else if (const Result<void> put = put_guest_keys(run, machine, out); !put) {
+    return put.refusal();
   }
+  if (out.contains(kKeyFile)) record.fields()["SSHKeyPath"] = "machines/" + record.name() + "/" + kKeyFile;
   out[kRecordFile] = record.json().dump(4);
   return out;
 }
@@ -110,7 +134,7 @@ void add_machine_transfer(CLI::App& group, Session& session, const MachineFlags&
   const auto order = std::make_shared<ExportFlags>();
   out->add_option("-o,--output", order->path, "Write to this file, which only you can read, instead of the output");
   out->add_flag("--with-ca-key", order->with_authority_key,
-                "Include the key of the certificate authority, which makes certificates for all its machines");
+                "Include your own keys and that of the certificate authority, which open all machines of the store");
   out->add_option("machines", order->names)->required();
   out->callback([=, &session, &flags] {
     session.action = [=, &session, &flags] {

@@ -180,7 +180,7 @@ name_host() { # $1
 
 # $1: skeind.json, $2: environment of the daemon; certificates of the authority and the server, and the server's key
 configure() {
-  put $settings/ca.pem 644 "$3"
+  put $settings/ca.pem 644 "$3$(cat $settings/guests.pem 2>/dev/null || true)"
   put $settings/server-key.pem 600 "$5"
   put $settings/server.pem 644 "$4"
   put $settings/skeind.json.machine 644 "$1"
@@ -194,6 +194,17 @@ configure() {
 EnvironmentFile=-$settings/environment
 "
   fi
+}
+
+# The daemon also accepts the clients of this authority, which no other machine knows. $1: its certificate
+admit_guest() {
+  grep -qs "\"$settings/ca.pem\"" $settings/skeind.json ||
+    fail "skein machine has not set up its engine; type: skein machine provision"
+  for file in guests.pem ca.pem; do
+    put $settings/$file 644 "$(cat $settings/$file 2>/dev/null || true)
+$1"
+  done
+  reload_daemon || fail "skeind does not run there"
 }
 
 start_daemon() { # $1: name of the machine

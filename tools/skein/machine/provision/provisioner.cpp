@@ -6,6 +6,9 @@
 #include <filesystem>
 
 #include "events/base/files.h"
+#include "events/base/ids.h"
+#include "runtime/identity/tls_certificate.h"
+#include "runtime/system/system_ports.h"
 #include "tools/skein/machine/provision/machine_files.h"
 #include "tools/skein/machine/provision/skein_package.h"
 
@@ -203,15 +206,56 @@ Result<void> Provisioner::reload() {
 }
 
 Result<void> Provisioner::ping_engine(const std::string& certificate) {
-  const auto url = driver_.url(work_);
-  if (!url) return url.refusal();
   auto files = certs_.client_files(work_);
   if (!files) return files.refusal();
   files->server = certificate;
-  const auto engine = RemoteEngine::open(*url, std::move(*files));
+  return ping_with(*std::move(files));
+}
+
+Result<void> Provisioner::ping_with(ClientTls files) {
+  const auto url = driver_.url(work_);
+  if (!url) return url.refusal();
+  const auto engine = RemoteEngine::open(*url, std::move(files));
   if (!engine) return engine.refusal();
   const auto told = engine->ask({.path = "/_ping", .limit_ms = kProbeMaxMs});
   return told ? Result<void>{} : told.refusal();
+}
+
+// The key of the new authority is not kept, so it signs nothing else.
+Result<void> Provisioner::admit_guest_to_engine(const std::string& folder) {
+  SystemRng rng;
+  const WallTime now = work_.around().now();
+  const Result<TlsPair> authority = make_tls_authority("guest " + random_id(rng), now);
+  const Result<TlsPair> client = authority ? issue_tls_certificate(*authority, {.name = "guest"}, now) : authority;
+  if (!client) return client.refusal();
+  const ClientTls files{work_.folder() + "/ca.pem", folder + "/cert.pem", folder + "/key.pem"};
+  if (auto written = replace_file(folder + "/cert.pem", client->cert_pem); !written) return written;
+  if (auto written = replace_file(folder + "/key.pem", client->key_pem); !written) return written;
+  if (const auto told = call({"admit_guest", authority->cert_pem}); !told) return told.refusal();
+  return work_.wait_for({.what = "the new certificate", .limit = kReloadMax, .pause = kEnginePause},
+                        [&]() -> Result<void> {
+                          const Result<void> done = ping_with(files);
+                          return done ? done : Refusal{Errc::unavailable, done.refusal().text};
+                        });
+}
+
+Result<void> Provisioner::admit_guest_to_ssh(const std::string& folder) {
+  const Result<std::string> public_key = make_ssh_key(folder + "/id_rsa", "skein-machine-guest");
+  if (!public_key) return public_key.refusal();
+  const Result<SshClient> own = ssh();
+  if (!own) return own.refusal();
+  const auto added = own->run(
+      {.command = "sh -c 'umask 077 && mkdir -p ~/.ssh && cat >>~/.ssh/authorized_keys'", .input = "\n" + *public_key});
+  if (!added) return added.refusal();
+  SshAddress address = own->address();
+  address.key_path = folder + "/id_rsa";
+  const auto tried = SshClient{std::move(address), work_.name(), work_.folder()}.run({.command = "true"});
+  return tried ? Result<void>{} : tried.refusal();
+}
+
+Result<void> Provisioner::admit_guest(const std::string& folder) {
+  const Result<void> admitted = admit_guest_to_engine(folder);
+  return admitted ? admit_guest_to_ssh(folder) : admitted;
 }
 
 Result<void> Provisioner::wait_for_engine() {

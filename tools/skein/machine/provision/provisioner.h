@@ -25,6 +25,9 @@ class Provisioner {
   Result<void> renew_certificates();
   // Waits until clients can use the engine, for instance after a start.
   Result<void> wait_for_engine();
+  // Makes keys that only this machine accepts, installs them there, and tries them. Writes cert.pem, key.pem, id_rsa
+  // and id_rsa.pub to `folder`, which exists.
+  Result<void> admit_guest(const std::string& folder);
 
  private:
   Result<void> wait_for_ssh();
@@ -40,6 +43,9 @@ class Provisioner {
   Result<void> reload();
   // `certificate`: the one that the engine must show; "": any that is valid.
   Result<void> ping_engine(const std::string& certificate = "");
+  Result<void> ping_with(ClientTls files);
+  Result<void> admit_guest_to_engine(const std::string& folder);
+  Result<void> admit_guest_to_ssh(const std::string& folder);
   Result<HostFacts> read_facts();
   Result<SshClient> ssh();
   // Calls a function of host_setup.sh.
