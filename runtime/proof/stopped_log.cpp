@@ -29,7 +29,9 @@ Result<std::string> folder_of_manager(const std::string& path) {
   const std::string root = std::filesystem::canonical(path, error).string();
   if (!error) static_cast<void>(std::filesystem::directory_iterator{root, error});
   if (error == std::errc::not_a_directory)
-    return Refusal{Errc::not_found, path + " is not a folder; unpack a backup first: tar -xf FILE -C FOLDER"};
+    return Refusal{
+        Errc::not_found,
+        path + " is not a folder; unpack a backup first: skein backup --unseal-to TAR FILE && tar -xf TAR -C FOLDER"};
   if (error) return Refusal{Errc::not_found, "cannot read " + path + ": " + error.message()};
   for (const std::string& folder : {root + "/swarm", root}) {
     if (stopped_file_exists(folder + "/data.key")) return folder;

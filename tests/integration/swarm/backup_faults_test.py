@@ -95,7 +95,8 @@ class BackupFaultsTest(unittest.TestCase):
                 os.pwrite(file.fileno(), whole, 0)
             if name.startswith("certificates"):
                 os.mkdir(backup + ".d", 0o700)
-                subprocess.run(["tar", "-xf", backup, "-C", backup + ".d"], check=True, timeout=60)
+                node.skein("backup", "--unseal-to", backup + ".tar", backup)
+                subprocess.run(["tar", "-xf", backup + ".tar", "-C", backup + ".d"], check=True, timeout=60)
                 node.skein("log", "verify", "--deep", "--data-root", backup + ".d", status=1, typed=unlock_key + "\n")
                 self.assertIn(name + " is damaged", node.stderr)
         node.skein("backup", os.path.join(node.home, "good"))

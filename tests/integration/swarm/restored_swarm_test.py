@@ -164,7 +164,8 @@ class RestoredSwarmTest(unittest.TestCase):
             lmdb_file.flip_value(one.data_root + "/swarm/log/data.mdb", database, key)
             one.skein("backup", file, status=1)
             self.assertRegex(one.stderr, "so keep the earlier ones: .*" + damage)
-            self.assertTrue(tarfile.is_tarfile(file))
+            one.skein("backup", "--unseal-to", file + ".tar", file)
+            self.assertTrue(tarfile.is_tarfile(file + ".tar"))
             lmdb_file.flip_value(one.data_root + "/swarm/log/data.mdb", database, key)
         one.skein("backup", os.path.join(one.home, "mended"))
 
@@ -205,12 +206,35 @@ class RestoredSwarmTest(unittest.TestCase):
         self.lab.host().start().join(one, role)
         wait_until(lambda: "snapshots are intact" in one.skein("log", "verify", "--deep", status=None), "it is erased")
 
+    def test_only_its_key_opens_a_backup(self):
+        (one,) = self.lab.swarm()
+        file, key, wrong = (os.path.join(one.home, name) for name in ("backup", "keys/own", "wrong"))
+        one.docker("secret", "create", "kept", "-", typed="content")
+        said = one.skein("backup", "--key-file", key, file) + one.stderr
+        self.assertIn("Created the key " + key, said)
+        self.assertIn("cannot be restored without the key " + key, said)
+        self.assertEqual(os.stat(key).st_mode & 0o777, 0o600)
+        one.skein("backup", "--key-file", key, file + "2")
+        self.assertNotIn("Created", one.stderr)
+        with open(key, encoding="ascii") as own, open(file, "rb") as sealed, open(wrong, "wb") as other:
+            self.assertNotIn(own.read().strip(), said + one.log() + one.skein("log", "tail", "--format", "json"))
+            self.assertNotIn(b"PRIVATE KEY", sealed.read())
+            other.write(b"the-key-of-somebody-else\n")
+        self.assertEqual(one.http("POST", "/skein/v1/backup?file=" + file + "3")[0], 400)
+        one.docker("swarm", "leave", "--force")
+        for flags in ((), ("--key-file", wrong)):
+            one.skein("restore", "--replace", *flags, file, status=1)
+            self.assertIn("nothing was restored. Give --key-file", one.stderr)
+        one.skein("restore", "--replace", "--key-file", key, file)
+        self.assertIn("kept", one.docker("secret", "ls"))
+
     def test_a_damaged_backup_is_named(self):
         (one,) = self.lab.swarm()
         file, folder = os.path.join(one.home, "backup"), os.path.join(one.home, "unpacked")
         one.skein("backup", file)
         one.docker("swarm", "leave", "--force")
-        with tarfile.open(file) as whole, tarfile.open(file + "2", "w") as damaged:
+        one.skein("backup", "--unseal-to", file + ".tar", file)
+        with tarfile.open(file + ".tar") as whole, tarfile.open(file + "2", "w") as damaged:
             whole.extractall(folder)
             lmdb_file.flip_value(folder + "/log/data.mdb", b"log", 1)
             for name in whole.getnames():

@@ -209,6 +209,7 @@ class RetentionTest(unittest.TestCase):
         for question in self.questions(5000):
             self.assertEqual(self.offline("--archive", self.archive, *question), self.answers[question], question)
         self.assertIn("%d records" % DROPPED, self.offline("log", "replay", "--archive", self.archive))
+        self.assertNotIn("swordfish", self.offline("log", "tail", "--format", "json", "--archive", self.archive))
         self.assertIn("PASSWORD=hidden:", self.offline("service", "inspect", "db", "--archive", self.archive))
         self.assertIn("the archive ends with record %d" % DROPPED,
                       self.offline("service", "ls", "--at", "1s", "--archive", self.archive, status=1))

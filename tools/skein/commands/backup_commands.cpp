@@ -5,6 +5,7 @@
 #include <ostream>
 
 #include "events/base/text_encoding.h"
+#include "runtime/volumes/backup/sealed_file.h"
 #include "tools/skein/client/backup_key.h"
 #include "tools/skein/commands/rebuild.h"
 #include "tools/skein/commands/repository_commands.h"
@@ -53,6 +54,15 @@ int backup(Session& session, const std::string& typed, const std::string& typed_
         file);
   name_what_a_file_lacks(session);
   return kDone;
+}
+
+int unseal_backup(Session& session, const std::string& file, const std::string& tar,
+                  const std::string& typed_key_file) {
+  const Result<std::string> key_file = backup_key_file(session, typed_key_file);
+  const Result<std::string> key = key_file ? read_backup_key(*key_file) : key_file;
+  if (!key) return session.complain("the key of the backup is needed: " + key.refusal().text);
+  const Result<void> done = unseal_file(file, tar, *key, [] { return false; });
+  return done ? kDone : session.complain("cannot unseal " + file + ": " + done.refusal().text);
 }
 
 struct RestoreFlags {
@@ -125,7 +135,7 @@ int check_restored_log(Session& session) {
 }
 
 struct BackupFlags {
-  std::string file, key_file;
+  std::string file, key_file, unseal_to;
   bool now = false, status = false;
 };
 
@@ -133,6 +143,7 @@ int run_backup_command(Session& session, const BackupFlags& flags) {
   if (flags.now) return back_up_now(session);
   if (flags.status) return show_backup_status(session);
   if (flags.file.empty()) return session.misuse("a file is required, or --now or --status");
+  if (!flags.unseal_to.empty()) return unseal_backup(session, flags.file, flags.unseal_to, flags.key_file);
   return backup(session, flags.file, flags.key_file);
 }
 
@@ -165,6 +176,9 @@ void add_backup_commands(CLI::App& app, Session& session) {
   out->add_flag("--status", asked->status, "Show the last backups to the repository")->excludes(file)->excludes(now);
   out->add_option("--key-file", asked->key_file,
                   "Key that seals the file; made if missing (default: ~/.config/skein/backup.key)")
+      ->needs(file)
+      ->check(check_not_empty);
+  out->add_option("--unseal-to", asked->unseal_to, "Write the existing file's content to this unencrypted tar instead")
       ->needs(file)
       ->check(check_not_empty);
   out->callback([=, &session] { session.action = [=, &session] { return run_backup_command(session, *asked); }; });
