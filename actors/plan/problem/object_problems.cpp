@@ -123,6 +123,20 @@ void add_certificate_problems(const View& view, WallTime now, FoundProblems& fou
                                 "its account at the certificate authority does not work", of_account));
 }
 
+// A program would fail when its token expires. A token with a short life is meant to end.
+void add_token_problems(const View& view, WallTime now, FoundProblems& found) {
+  constexpr std::int64_t kDay_ns = 86'400 * kSecondNs, kWarnBefore_ns = 14 * kDay_ns, kLongLife_ns = 60 * kDay_ns;
+  for (const AccessToken& token : view.access_tokens()) {
+    const std::int64_t end_ns = token.expires_at_ns();
+    if (end_ns <= now.ns || end_ns - now.ns > kWarnBefore_ns || end_ns - token.created_at_ns() < kLongLife_ns) continue;
+    found.push_back(
+        new_problem("token-expiring", {"cluster", view.cluster()->id(), "cluster"},
+                    "the token of " + token.name() + " expires on " + rfc3339(WallTime{end_ns}).substr(0, 10),
+                    "give its reader a new one, and remove it"));
+    found.back().set_detail(token.name());
+  }
+}
+
 }  // namespace
 
 Problem new_problem(const char* code, const ProblemObject& object, std::string what, const std::string& why) {
@@ -171,6 +185,7 @@ std::vector<Problem> find_surveyed_problems(const View& view, const ProblemSurve
   add_volume_problems(view, survey.volumes, now, found);
   add_route_problems(view, survey.routes, found);
   add_certificate_problems(view, now, found);
+  add_token_problems(view, now, found);
   return found;
 }
 

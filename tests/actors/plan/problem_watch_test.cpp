@@ -243,6 +243,28 @@ TEST_F(ProblemWatchTest, ManyTasksTakeSeveralReads) {
   EXPECT_THAT(present(), ElementsAre("service-replicas", "service-replicas", "service-replicas"));
 }
 
+TEST(TokenProblemsTest, ALongLivedTokenIsAProblemInItsLastTwoWeeks) {
+  constexpr std::int64_t kDay_ns = 86'400 * kSecondNs;
+  Snapshot state;
+  state.mutable_cluster()->set_id("cluster");
+  for (const auto& [name, days] : {std::pair{"bob", 30}, std::pair{"forever", 0}, std::pair{"prometheus", 90}}) {
+    AccessToken& token = *state.add_access_tokens();
+    token.set_name(name);
+    token.set_expires_at_ns(days * kDay_ns);
+  }
+  const View view = View::from_snapshot(state);
+  const auto expiring = [&](int day) {
+    std::string names;
+    for (const Problem& each : find_surveyed_problems(view, {}, WallTime{day * kDay_ns}))
+      if (each.code() == "token-expiring") names += each.detail();
+    return names;
+  };
+  EXPECT_EQ(expiring(29), "");
+  EXPECT_EQ(expiring(75), "");
+  EXPECT_EQ(expiring(77), "prometheus");
+  EXPECT_EQ(expiring(91), "");
+}
+
 TEST(NodeProblemsTest, ACauseThatIsCutEndsWithAMark) {
   const auto shown = [](const std::string& why) { return new_problem("node-down", {"node", "a", "a"}, "", why).why(); };
   EXPECT_EQ(shown(std::string(500, 'x')), std::string(500, 'x'));
