@@ -1,13 +1,17 @@
 #include "runtime/access/access_guard.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <string_view>
 #include <utility>
 
 #include "events/domain/status_query.h"
 #include "runtime/access/access_subject.h"
+#include "runtime/access/used_objects.h"
 #include "runtime/api/access_objects.h"
 #include "runtime/api/api_context.h"
 #include "runtime/control/control_operations.h"
@@ -57,7 +61,9 @@ void add_created(const Response& response, const ContainerDirectory& containers,
   if (const auto made = containers.find(json["Id"])) access = access_to(*made);
 }
 
-Result<void> check_auditor(const Operation& operation, const Peer& peer) {
+Result<void> check_reader(const Operation& operation, const Peer& peer) {
+  if (peer.lacks_output && operation.effect == Effect::disclose)
+    return Refusal{Errc::forbidden, "this token lacks the scope output, so it cannot read the output of services"};
   if (!peer.auditor || operation.readers == Readers::auditors) return {};
   if (operation.action == "service logs")
     return Refusal{Errc::forbidden, "the certificate of an auditor does not allow reading the output of services"};
@@ -78,8 +84,13 @@ NodeAccess access_of(std::string_view action, const AccessObject& object, const 
 // One request: who asks, what it is about, and whether a rule has denied it.
 class AccessGuard::RequestPermit final : public Permit {
  public:
-  RequestPermit(AccessGuard& guard, const Operation& operation, Caller caller, AccessSubject subject)
-      : guard_{guard}, operation_{operation}, caller_{std::move(caller)}, subject_{std::move(subject)} {}
+  RequestPermit(AccessGuard& guard, const ApiContext& context, const Operation& operation, Caller caller,
+                AccessSubject subject)
+      : guard_{guard},
+        context_{context},
+        operation_{operation},
+        caller_{std::move(caller)},
+        subject_{std::move(subject)} {}
 
   Result<void> ask_about(const AccessObject& object) override {
     AccessLogged& access = *subject_.access.mutable_access();
@@ -90,6 +101,16 @@ class AccessGuard::RequestPermit final : public Permit {
       access.add_options(std::string{object.kind} + "=" + object.name);
     }
     return ask(operation_.action, object.labels);
+  }
+  Result<void> ask_to_use(const AccessObject& object) override {
+    if (guard_.rules_.get()->empty()) return {};
+    std::vector<AccessObject> objects;
+    if (const std::shared_ptr<Gateway> gateway = object.kind == "volume" ? context_.gateway() : nullptr)
+      objects = read(*gateway, [&](const View& view) { return volume_in_cluster(object.name, view); });
+    objects.push_back(object);
+    Result<void> may = guard_.check_uses(caller_, operation_.action, std::move(objects));
+    has_denied_ = has_denied_ || !may;
+    return may;
   }
   Result<void> ask_also(std::string_view action) override { return ask(action, subject_.labels); }
 
@@ -125,6 +146,7 @@ class AccessGuard::RequestPermit final : public Permit {
   }
 
   AccessGuard& guard_;
+  const ApiContext& context_;
   const Operation& operation_;
   const Caller caller_;
   AccessSubject subject_;
@@ -148,9 +170,9 @@ Response AccessGuard::answer(const ApiContext& context, const Operation& operati
                          ? operation.effect != Effect::command
                          : log_.level() == AccessLevel::all || is_remote_look(operation, request);
   const auto permit = std::make_shared<RequestPermit>(
-      *this, operation, caller_of(request),
+      *this, context, operation, caller_of(request),
       looks ? find_subject(context, operation, request) : typed_subject(operation.subject, request));
-  Result<void> allowed = check_auditor(operation, request.peer);
+  Result<void> allowed = check_reader(operation, request.peer);
   if (allowed && has_rules(operation.effect)) allowed = permit->ask_also(operation.action);
   // Before it ends: the log is to have the reason first.
   const bool early = allowed && permit->is_about_task() && ends_container(operation.action);
@@ -189,14 +211,46 @@ Result<void> AccessGuard::check_call(const Caller& caller, const Operation& oper
   return may;
 }
 
+Result<void> AccessGuard::check_uses(const Caller& caller, std::string_view action,
+                                     std::vector<AccessObject> objects) const {
+  std::set<std::string> volumes;
+  for (const AccessObject& object : objects)
+    if (object.kind == "volume" && volumes_ != nullptr) volumes.insert(object.name);
+  for (const std::string& name : volumes)
+    if (const Result<Volume> here = volumes_->find(name)) objects.push_back(object_of(*here));
+  for (const AccessObject& object : objects)
+    for (const std::string& word : {fmt::format("{} use", object.kind), std::string{action}})
+      if (const Result<void> may = check(caller, word, [&] { return object.labels; }); !may)
+        return Refusal{may.refusal().code, fmt::format("{} {}: {}", object.kind, object.name, may.refusal().text)};
+  return {};
+}
+
+// A deployment sends the content of each secret and config, also if it is the same.
+Result<void> AccessGuard::check_new_content(const Caller& caller, const Command& command, Gateway& gateway) const {
+  const ReplacedContent replaced = read(gateway, [&](const View& view) { return content_replaced_by(command, view); });
+  for (const LabelMap& labels : replaced.services) {
+    const Result<void> may = check(caller, "service update", [&] { return labels; });
+    if (may) continue;
+    if (command.restore_secret().content() + command.restore_config().content() == replaced.payload) return {};
+    const Result<std::string> present = gateway.payload(replaced.payload);
+    if (present && *present == command.relabel_secret().data() + command.relabel_config().data()) return {};
+    return Refusal{may.refusal().code, "new content would update a service: " + may.refusal().text};
+  }
+  return {};
+}
+
 Result<void> AccessGuard::check_command(const Caller& caller, const Command& command, Gateway& gateway) const {
-  if (is_status_query(command)) return {};
+  if (is_status_query(command) || rules_.get()->empty()) return {};
   std::vector<LabelMap> sets;  // read only if a rule for this user and command has labels
   Result<void> may = check(caller, action_of(command), [&] {
     sets = read(gateway, [&](const View& view) { return labels_for_rules(command, view); });
     return sets.front();
   });
   for (std::size_t n = 1; may && n < sets.size(); ++n) may = check(caller, action_of(command), [&] { return sets[n]; });
+  if (may)
+    may = check_uses(caller, action_of(command),
+                     read(gateway, [&](const View& view) { return objects_used_by(command, view); }));
+  if (may) may = check_new_content(caller, command, gateway);
   const std::string_view also = action_on_kept_versions(command);
   if (!may || also.empty()) return may;
   for (const LabelMap& labels : read(gateway, [&](const View& view) { return labels_of_kept_versions(command, view); }))
@@ -226,7 +280,7 @@ void AccessGuard::answered(const Caller& caller, const Command& command, const O
 void AccessGuard::denied(const ApiContext& context, const Operation& operation, const Request& request,
                          const Refusal& why) {
   if (operation.effect == Effect::quiet) return;
-  RequestPermit permit{*this, operation, caller_of(request), find_subject(context, operation, request)};
+  RequestPermit permit{*this, context, operation, caller_of(request), find_subject(context, operation, request)};
   permit.access().mutable_access()->set_refusal(why.text);
   permit.note();
 }

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "runtime/access/access_log.h"
 #include "runtime/access/access_rules.h"
@@ -17,10 +18,12 @@
 namespace skein {
 
 struct ApiContext;
+class Volumes;
 
 class AccessGuard {
  public:
-  explicit AccessGuard(AccessLog& log) : log_{log} {}  // `log` outlives this
+  // `volumes`: those of this node; may be null. Both outlive this.
+  explicit AccessGuard(AccessLog& log, const Volumes* volumes = nullptr) : log_{log}, volumes_{volumes} {}
 
   void set_rules(AccessRules rules);
 
@@ -37,10 +40,14 @@ class AccessGuard {
   class RequestPermit;
   Response answer(const ApiContext& context, const Operation& operation, Request& request, const Answer& inner);
   Result<void> check_command(const Caller& caller, const Command& command, Gateway& gateway) const;
+  // The rules must allow `action`, and the use of such an object, for the labels of each.
+  Result<void> check_uses(const Caller& caller, std::string_view action, std::vector<AccessObject> objects) const;
+  Result<void> check_new_content(const Caller& caller, const Command& command, Gateway& gateway) const;
   Result<void> check_call(const Caller& caller, const Operation& operation, const AccessObject& object);
   Result<void> check(const Caller& caller, std::string_view action, const std::function<LabelMap()>& labels) const;
 
   AccessLog& log_;
+  const Volumes* const volumes_;
   Published<AccessRules> rules_{AccessRules{}};  // SIGHUP replaces them
 };
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "events/domain/kept_contents.h"
-#include "events/domain/spec/volume_options.h"
 #include "runtime/access/widening_options.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/api/remote/remote_calls.h"
@@ -41,13 +40,6 @@ void add_labels_of_owners(const CommandBody& body, const View& view, std::vector
   for (const VolumeHome& home : view.cluster()->volumes())
     if (home.volume() == body.volume() && (body.service().empty() || home.service() == body.service()))
       add_labels_of(view.service_named(home.service()), into.emplace_back());
-}
-
-void add_labels_of_source(const CreateVolume& body, const View& view, std::vector<LabelMap>& into) {
-  const Result<volume::Options> options = volume::parse_options(body.spec().options());
-  if (!options || options->from_volume.empty()) return;
-  if (const Result<Object> source = view.find(Aggregate::volume, options->from_volume))
-    add_labels(source->labels(), into.emplace_back());
 }
 
 void describe_container(const ApiContext& context, const std::string& typed, AccessSubject& subject) {
@@ -170,7 +162,6 @@ std::vector<LabelMap> labels_for_rules(const Command& command, const View& view)
   if (command.has_release_volume()) add_labels_of_owners(command.release_volume(), view, all);
   if (command.has_move_local_volume()) add_labels_of_owners(command.move_local_volume(), view, all);
   if (command.has_restore_plain_volume()) add_labels_of_owners(command.restore_plain_volume(), view, all);
-  if (command.has_create_volume()) add_labels_of_source(command.create_volume(), view, all);
   if (const AggregateRow& row = row_of(aggregate_of(command)); row.has_table()) {
     const google::protobuf::Message& body =
         Command::GetReflection()->GetMessage(command, Command::descriptor()->FindFieldByNumber(command.body_case()));

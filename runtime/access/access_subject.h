@@ -28,8 +28,8 @@ AccessSubject find_subject(const ApiContext& context, const Operation& operation
 NodeAccess access_to(const ContainerRecord& container);
 // The name or id that a command has of its object; empty: it has none.
 std::string subject_name(const Command& command);
-// The rules must allow a command for each of these: the labels that its object has and those that it gets, those of
-// each service that owns its plain volume, and those of a volume that it copies. At least one, which may be empty.
+// The rules must allow a command for each of these: the labels that its object has and those that it gets, and those
+// of each service that owns its plain volume. At least one, which may be empty.
 std::vector<LabelMap> labels_for_rules(const Command& command, const View& view);
 // A command that restores or purges kept versions needs its own action and this one, for the labels of each version.
 std::string_view action_on_kept_versions(const Command& command);  // empty: it is no such command

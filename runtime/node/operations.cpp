@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "runtime/access/used_objects.h"
 #include "runtime/api/engine_api.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/console/local_console.h"
@@ -34,7 +35,7 @@ std::vector<ListenedOperation> all_operations() {
 }  // namespace
 
 std::vector<std::string_view> rule_words() {
-  std::set<std::string_view> words;
+  std::set<std::string_view> words{kUseWords.begin(), kUseWords.end()};
   for (const auto& [listener, operation] : all_operations())
     if (has_rules(operation.effect)) words.insert(operation.action);
   return {words.begin(), words.end()};

@@ -9,6 +9,7 @@
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/json/unsupported.h"
 #include "runtime/api/query_time.h"
+#include "runtime/api/routes/container_uses.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/build/build_extras.h"
 #include "runtime/build/cache_mounts.h"
@@ -165,6 +166,7 @@ Result<build::BuildOptions> options_in(const ApiContext& context, const Request&
   auto step = step_in(context, query, true), without_network = step_in(context, query, false);
   if (!step) return step.refusal();
   if (!without_network) return without_network.refusal();
+  if (auto may = ask_about_uses(context, request, *step); !may) return may.refusal();
   options.step = *std::move(step);
   options.step_without_network = *std::move(without_network);
   options.git_environment = git_environment(context.node.facts());

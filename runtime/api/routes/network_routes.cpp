@@ -7,6 +7,7 @@
 #include "runtime/api/json/json_list.h"
 #include "runtime/api/json/network_json.h"
 #include "runtime/api/query_time.h"
+#include "runtime/api/routes/container_uses.h"
 #include "runtime/api/routes/prune_failure.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/containers/endpoint_options.h"
@@ -371,6 +372,7 @@ void tell_wiring(const ApiContext& context, const Rewiring& wiring, const char* 
 Result<Response> connect(const ApiContext& context, const Request& request) {
   auto wish = read_rewiring(context, request);
   if (!wish) return wish.refusal();
+  if (auto may = ask_to_use_network(context, request, request.capture("id")); !may) return may.refusal();
   if (wish->connected && wish->container.running && is_network_of_swarm(wish->network.network_id()))
     return Refusal{Errc::forbidden,
                    "container " + wish->container.id + " is already attached to network " + request.capture("id")};

@@ -8,6 +8,7 @@
 #include "runtime/api/query_time.h"
 #include "runtime/api/random_name.h"
 #include "runtime/api/routes/cluster_volume_calls.h"
+#include "runtime/api/routes/container_uses.h"
 #include "runtime/api/routes/other_containers.h"
 #include "runtime/api/routes/prune_failure.h"
 #include "runtime/api/routes/routes.h"
@@ -105,6 +106,7 @@ Result<Response> create_standalone(const ApiContext& context, const Request& req
   if (auto whole = complete(context, *found, *wanted); !whole) return whole.refusal();
   const AccessObject made_one{"container", {}, *name, label_map(wanted->spec.common.spec().container().labels())};
   if (auto may = permit_of(request).ask_about(made_one); !may) return may.refusal();
+  if (auto may = ask_about_uses(context, request, wanted->spec); !may) return may.refusal();
   wanted->spec.common.set_id(context.random_id());
   wanted->spec.name = *name;
   const auto made = context.standalone.create(std::move(wanted->spec));
