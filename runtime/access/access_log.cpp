@@ -7,6 +7,7 @@
 #include <chrono>
 #include <utility>
 
+#include "events/base/ascii.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/access.h"
 
@@ -46,7 +47,9 @@ std::string access_text(const Caller& caller, const NodeAccess& access) {
   add("image", what.image());
   for (const std::string& mount : what.mounts()) add("mount", mount);
   for (const std::string& option : what.options()) add("option", option);
-  add("program", what.program());
+  // `docker exec db PASSWORD=x psql` names no program.
+  const auto is_of_path = [](char c) { return is_alphanumeric(c) || std::string_view{"/._-+"}.contains(c); };
+  add("program", std::ranges::all_of(what.program(), is_of_path) ? what.program() : "hidden");
   add("refused", what.refusal());
   return text;
 }
@@ -260,15 +263,14 @@ void AccessLog::logged(const std::string& report_id) {
 
 void AccessLog::tokens_are(std::vector<AccessToken> tokens) { tokens_.set(std::move(tokens)); }
 
-Result<std::string> AccessLog::reader_of(const std::string& token) const {
-  const std::string digest = access::token_digest(token);
+Result<AccessToken> AccessLog::reader_of(const std::string& token) const {
   const std::int64_t now_ns = clock_.now().ns;
   const auto tokens = tokens_.get();
-  const auto found = std::ranges::find(*tokens, digest, [](const AccessToken& each) { return each.digest(); });
-  if (found == tokens->end()) return Refusal{Errc::unauthenticated, "this token is not known, or was removed"};
+  const AccessToken* const found = access::find_token(*tokens, token);
+  if (found == nullptr) return Refusal{Errc::unauthenticated, "this token is not known, or was removed"};
   if (found->expires_at_ns() != 0 && found->expires_at_ns() <= now_ns)
     return Refusal{Errc::unauthenticated, "the token of " + found->name() + " has expired"};
-  return found->name();
+  return *found;
 }
 
 }  // namespace skein

@@ -49,14 +49,14 @@ class AccessLog final : public AccessFeed {
   // A client that was refused and is known only by its address. Once a minute for each address and action; nothing
   // that the client has sent is kept.
   void note_stranger(const std::string& address, NodeAccess access);
-  // A reader of the console or the catalog (`action`). Once an hour for each reader and action.
+  // A reader of the console, the catalog or the metrics (`action`). Once an hour for each reader and action.
   void note_reader(const Caller& caller, const std::string& action);
   // What a client repeats by itself. Once a minute for each caller, action and object.
   void note_repeated(const Caller& caller, NodeAccess access);
   void stop();  // what is left is written to the daemon's log
 
-  // The reader that has this token. Refused (unauthenticated): nobody has it, or it has expired.
-  Result<std::string> reader_of(const std::string& token) const;
+  // The entry of this token. Refused (unauthenticated): nobody has it, or it has expired.
+  Result<AccessToken> reader_of(const std::string& token) const;
 
   void report_to(Send send) override;
   void session_opened() override;

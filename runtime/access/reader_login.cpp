@@ -2,11 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <atomic>
 #include <utility>
 
 #include "runtime/api/api_context.h"
-#include "runtime/api/web_guard.h"
 
 namespace skein {
 namespace {
@@ -20,7 +20,7 @@ constexpr const char* kLoginPage = R"(<!doctype html>
 <main><h1>Skein</h1><p>{}</p>
 <form method="post" action="login"><label>Token <input name="token" type="password" autofocus required></label>
 <button>Open the console</button></form>
-<p class="quiet">An operator makes one: skein access create NAME --read-only</p></main></html>
+<p class="quiet">An operator makes one: skein access create NAME --read-only --scope console,output</p></main></html>
 )";
 
 // Empty: none was given. python3-consul puts it into the query.
@@ -67,60 +67,63 @@ bool is_style(const Request& request) {
 
 }  // namespace
 
-Response ReaderLogin::refuse_token(const Request& request, const Refusal& why) {
+Result<AccessToken> ReaderLogin::reader_of(const std::string& token) const {
+  Result<AccessToken> reader = log_.reader_of(token);
+  if (!reader || std::ranges::contains(access::scopes_of(*reader), scope_)) return reader;
+  return Refusal{Errc::forbidden, "the token of " + reader->name() + " lacks the scope " + access::scope_name(scope_)};
+}
+
+Response ReaderLogin::refuse_token(const Request& request, const Refusal& why) const {
   NodeAccess access;
   access.mutable_access()->set_action("login");
-  access.mutable_access()->set_name(what_);
+  access.mutable_access()->set_name(access::scope_name(scope_));
   access.mutable_access()->set_refusal(why.text);
   log_.note_stranger(request.peer.address, std::move(access));
   return turn_away(request, why.text);
 }
 
-Response ReaderLogin::turn_away(const Request& request, const std::string& why) {
-  const bool by_browser = page_ == Page::login && request.header("Accept").find("text/html") != std::string::npos;
-  if (!by_browser) return error_response(page_ == Page::login ? 401 : 403, why);
+Response ReaderLogin::turn_away(const Request& request, const std::string& why) const {
+  const bool by_browser = has_page() && request.header("Accept").find("text/html") != std::string::npos;
+  if (!by_browser) return error_response(has_page() ? 401 : 403, why);
   Response response = plain_response(401, fmt::format(fmt::runtime(kLoginPage), why), "text/html; charset=utf-8");
   return response;
 }
 
 // "token=..." as a form sends it: the same rules as a query's.
-Response ReaderLogin::log_in(const Request& request) {
-  if (const Result<void> own = refuse_web_pages(request); !own) return error_response(own.refusal());
+Response ReaderLogin::log_in(const Request& request) const {
   const Result<std::string> body = request.whole_body(4096);
   if (!body) return error_response(body.refusal());
   const Result<Target> form = parse_target("/?" + *body);
   const std::string token = form ? form->query.get("token") : "";
-  const Result<std::string> reader = log_.reader_of(token);
+  const Result<AccessToken> reader = reader_of(token);
   if (!reader) return refuse_token(request, reader.refusal());
   Response response = plain_response(303, {}, "text/plain");
   response.headers = {{"Location", "/"},
-                      {"Set-Cookie", fmt::format("{}={}; Path=/; HttpOnly; Secure; SameSite=Strict", kCookie, token)}};
+                      {"Set-Cookie", fmt::format("{}={}; Path=/; HttpOnly;{} SameSite=Strict", kCookie, token,
+                                                 request.peer.tls ? " Secure;" : "")}};
   return response;
 }
 
-Response ReaderLogin::answer(const Answer& inner, Request& request) {
+Response ReaderLogin::answer(const Answer& inner, Request& request) const {
   if (!request.peer.certified) {
-    if (page_ == Page::login && is_style(request)) return inner(request);
+    if (has_page() && is_style(request)) return inner(request);
     const bool logs_in = request.method == "POST" && request.target.segments == std::vector<std::string>{"login"};
-    if (page_ == Page::login && logs_in) return log_in(request);
+    if (has_page() && logs_in) return log_in(request);
     const std::string token = token_in(request);
     if (token.empty()) return turn_away(request, "This needs a token, or a client certificate.");
-    const Result<std::string> reader = log_.reader_of(token);
+    const Result<AccessToken> reader = reader_of(token);
     if (!reader) return refuse_token(request, reader.refusal());
     if (const Result<void> seated = request.on_login ? request.on_login() : Result<void>{}; !seated)
       return error_response(seated.refusal());
-    request.peer.principal = *reader + " (token)";
+    request.peer.principal = reader->name() + " (token)";
     request.peer.reads_only = true;
-    request.lapsed = [this, token] { return !log_.reader_of(token); };
+    request.peer.lacks_output = !std::ranges::contains(access::scopes_of(*reader), AccessToken::OUTPUT);
+    request.lapsed = [&log = log_, token] { return !log.reader_of(token); };
   }
-  log_.note_reader(caller_of(request), what_);
+  log_.note_reader(caller_of(request), access::scope_name(scope_));
   Response response = inner(request);
   if (request.lapsed) end_with_token(response, request.lapsed);
   return response;
-}
-
-Answer ReaderLogin::around(Answer inner) {
-  return [this, inner = std::move(inner)](Request& request) { return answer(inner, request); };
 }
 
 }  // namespace skein

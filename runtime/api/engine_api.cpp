@@ -10,7 +10,6 @@
 #include "runtime/api/remote/remote_calls.h"
 #include "runtime/api/routes/routes.h"
 #include "runtime/api/streams/container_notices.h"
-#include "runtime/api/web_guard.h"
 
 namespace skein {
 namespace {
@@ -82,10 +81,7 @@ struct EngineApi::State {
 
 EngineApi::EngineApi(Options options) : state_{std::make_unique<State>(std::move(options))} {
   Router& router = state_->router;
-  router.check_with([](const Request& request) {
-    auto from_page = refuse_web_pages(request);
-    return from_page ? check_version(request) : from_page;
-  });
+  router.check_with(check_version);
   router.detour_with([state = state_.get()](const Operation& operation, const Request& request, const Action& action) {
     return state->remote_calls.answer(operation, request, action);
   });

@@ -15,7 +15,8 @@ static constexpr std::chrono::milliseconds kLookEvery{200};  // whether the daem
 static constexpr int kLooksForToken = 5;  // the token is checked at every fifth look, and at the end of a wait
 static constexpr const char* kTokenLapsed = "the token was removed or has expired";
 
-Catalog::Catalog(CatalogHttp::Guard guard) : http_{loop_, state_, [this] { return own(); }, std::move(guard)} {}
+Catalog::Catalog(CatalogHttp::Guard guard, HeaderList headers)
+    : http_{loop_, state_, [this] { return own(); }, std::move(guard), std::move(headers)} {}
 
 Answer Catalog::answer() {
   return [this](Request& request) {

@@ -24,8 +24,8 @@ class Catalog {
  public:
   static constexpr std::size_t kDnsConnectionsMax = 256;
 
-  // `guard` decides which HTTP requests are answered; empty: all.
-  explicit Catalog(CatalogHttp::Guard guard = {});
+  // `guard` decides which HTTP requests are answered; empty: all. `headers`: for the answers of serve_http().
+  explicit Catalog(CatalogHttp::Guard guard = {}, HeaderList headers = {});
 
   void take(std::shared_ptr<const CatalogChanges> changes);  // in the order in which they were received
   // Sets the id of this node, as in the changes. A new id means that the node has joined another cluster or left its

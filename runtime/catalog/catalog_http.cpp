@@ -24,11 +24,13 @@ CatalogAnswer safe_answer(const CatalogState& state, const Request& request, con
 
 }  // namespace
 
-CatalogHttp::CatalogHttp(mesh::EventLoop& loop, const CatalogState& state, std::function<OwnFacts()> own, Guard guard)
+CatalogHttp::CatalogHttp(mesh::EventLoop& loop, const CatalogState& state, std::function<OwnFacts()> own, Guard guard,
+                         HeaderList headers)
     : loop_{loop},
       state_{state},
       own_{std::move(own)},
       guard_{std::move(guard)},
+      headers_{std::move(headers)},
       server_{loop, [this](ClientId client, Request request) { on_request(client, std::move(request)); },
               [this](ClientId client) { end_wait(client); }} {}
 
@@ -78,6 +80,7 @@ void CatalogHttp::send(ClientId client, const CatalogAnswer& answer, const Block
   if (!answer.hash.empty()) response.headers.emplace_back("X-Consul-ContentHash", answer.hash);
   if (!answer.allow.empty()) response.headers.emplace_back("Allow", answer.allow);
   if (auto asker = askers_.extract(client); !asker.empty()) return asker.mapped()(std::move(response));
+  response.headers.insert(response.headers.end(), headers_.begin(), headers_.end());
   server_.answer(client, response);
 }
 

@@ -15,6 +15,7 @@
 #include "runtime/catalog/answers.h"
 #include "runtime/catalog/blocking_query.h"
 #include "runtime/catalog/http_loop.h"
+#include "runtime/http/response_writer.h"
 
 namespace skein::catalog {
 
@@ -23,7 +24,8 @@ class CatalogHttp {
   // Decides whether a request is answered; refused (forbidden) with the reason.
   using Guard = std::function<Result<void>(const Request&)>;
   // `own` is called for each request.
-  CatalogHttp(mesh::EventLoop& loop, const CatalogState& state, std::function<OwnFacts()> own, Guard guard);
+  CatalogHttp(mesh::EventLoop& loop, const CatalogState& state, std::function<OwnFacts()> own, Guard guard,
+              HeaderList headers);
 
   void accept_on(int listening_fd) { server_.accept_on(listening_fd); }  // any thread
   // Answers a request that another server has received. `reply` is called once, on the loop's thread. Any thread.
@@ -55,6 +57,7 @@ class CatalogHttp {
   const CatalogState& state_;
   const std::function<OwnFacts()> own_;
   const Guard guard_;
+  const HeaderList headers_;
   HttpLoop server_;
   static constexpr ClientId kFirstAsker = ClientId{1} << 62;  // above all ids of `server_`
   ClientId last_asker_ = kFirstAsker;

@@ -13,7 +13,6 @@
 #include "runtime/api/json/service_json.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/reader_gateway.h"
-#include "runtime/api/web_guard.h"
 #include "runtime/console/cluster_overview.h"
 #include "runtime/console/comparison.h"
 #include "runtime/console/event_page.h"
@@ -312,28 +311,8 @@ std::vector<Route<ConsolePorts>> console_routes() {
 
 }  // namespace
 
-// Text from users cannot run as a script, and no other page can embed or read this one.
-HeaderList Console::headers() {
-  return {{"Content-Security-Policy",
-           "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
-           "base-uri 'none'; form-action 'self'; frame-ancestors 'none'"},
-          {"X-Content-Type-Options", "nosniff"},
-          {"Referrer-Policy", "same-origin"},  // with no-referrer, browsers send the login form with "Origin: null"
-          {"Cache-Control", "no-store"}};
-}
-
-Console::Console(Options options) : options_{std::move(options)} {
-  router_.check_with(refuse_web_pages);
-  router_.add(console_routes(), options_);
-}
+Console::Console(Options options) : options_{std::move(options)} { router_.add(console_routes(), options_); }
 
 std::vector<Operation> Console::operations() { return operations_of(console_routes()); }
-
-Answer Console::answer_for_everybody() const {
-  return [this](Request& request) {
-    request.peer.reads_only = true;
-    return router_.answer(request);
-  };
-}
 
 }  // namespace skein

@@ -1,7 +1,7 @@
 // Console: shows the cluster in a browser: serves a page and its data, for now or any moment of the past.
 //
-// It is read-only: it answers only GET requests, and these change nothing. It is not a server: pass answer() and
-// headers() to an HttpServer. The data routes may change with the page; other programs use the Engine API and the event
+// It is read-only: it answers only GET requests, and these change nothing. It is not a server: pass answer() to
+// a ListenerGuard. The data routes may change with the page; other programs use the Engine API and the event
 // stream. Threads: any at once. A page that waits for changes occupies its connection's thread.
 #pragma once
 #include <functional>
@@ -11,7 +11,6 @@
 
 #include "actors/ports/gateway.h"
 #include "actors/ports/log_audit.h"
-#include "runtime/http/response_writer.h"
 #include "runtime/http/router.h"
 
 namespace skein {
@@ -36,9 +35,6 @@ class Console {
   Answer answer() const {  // valid as long as this object
     return [this](Request& request) { return router_.answer(request); };
   }
-  // For a port that every user of the machine can reach: all clients are readers, also those with a certificate.
-  Answer answer_for_everybody() const;
-  static HeaderList headers();
 
  private:
   const Options options_;

@@ -8,7 +8,6 @@
 #include "events/base/ids.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/http/listener.h"
-#include "runtime/http/server.h"
 
 namespace skein {
 namespace {
@@ -26,8 +25,10 @@ Answer with_key(Answer answer, const std::string& key, const std::string& cookie
                           {"Set-Cookie", fmt::format("{}={}; Path=/; HttpOnly; SameSite=Strict", cookie, key)}};
       return response;
     }
-    if (request.cookie(cookie) == key) return answer(request);
-    return error_response(403, "open the whole address that `skein console` printed: it contains a key");
+    if (request.cookie(cookie) != key)
+      return error_response(403, "open the whole address that `skein console` printed: it contains a key");
+    const Result<void> seated = request.on_login ? request.on_login() : Result<void>{};
+    return seated ? answer(request) : error_response(seated.refusal());
   };
 }
 
@@ -47,15 +48,12 @@ Result<void> LocalConsole::serve(OutStream& asker, const Peer& user) const {
   const Result<std::uint16_t> port = port_of(*listening);
   if (!port) return port.refusal();
   const std::string key = random_id(rng_);
-  HttpServer::Options options;
   const Answer as_user = [console = console_.answer(), &user](Request& request) {
     request.peer.principal = user.principal;
     request.peer.acting_as = user.acting_as;
     return console(request);
   };
-  options.rules.answer = with_key(as_user, key, fmt::format("skein_console_{}", *port));
-  options.rules.headers = Console::headers();
-  HttpServer server{std::move(options)};
+  HttpServer server{guard_(with_key(as_user, key, fmt::format("skein_console_{}", *port)))};
   server.accept_on(*listening);
   const Json told{{"url", fmt::format("http://127.0.0.1:{}/?key={}", *port, key)}};
   if (!asker.write(dump(told) + "\n")) return {};

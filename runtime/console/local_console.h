@@ -5,8 +5,12 @@
 // URL that the client gets contains a key. The first request with the key sets a cookie; requests with neither are
 // refused. Threads: any at once. Both references outlive this object and its answers.
 #pragma once
+#include <functional>
+#include <utility>
+
 #include "events/base/rng.h"
 #include "runtime/console/console.h"
+#include "runtime/http/server.h"
 
 namespace skein {
 
@@ -14,8 +18,10 @@ inline constexpr const char* kLocalConsolePath = "/skein/v1/console";
 
 class LocalConsole {
  public:
+  using Guard = std::function<HttpServer::Options(Answer)>;  // ListenerGuard::for_own_login()
   // `rng`: must be unpredictable; used by several threads.
-  LocalConsole(const Console& console, Rng& rng) : console_{console}, rng_{rng} {}
+  LocalConsole(const Console& console, Rng& rng, Guard guard)
+      : console_{console}, rng_{rng}, guard_{std::move(guard)} {}
 
   // Over a unix socket, the answer is {"url":"..."}, and stays open after it.
   static constexpr Operation kOperation{"POST", kLocalConsolePath, "console", Effect::act};
@@ -26,6 +32,7 @@ class LocalConsole {
 
   const Console& console_;
   Rng& rng_;
+  const Guard guard_;
 };
 
 // Answers only requests that have the key, as `?key=` (which sets the cookie) or in the cookie of that name.

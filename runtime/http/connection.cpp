@@ -127,7 +127,7 @@ bool Connection::State::read_head(Parser& parser) {
 }
 
 bool Connection::State::answer_one(Parser& parser, ConnectionSeat& seat) {
-  if (const Result<void> admitted = rules.has_login ? Result<void>{} : seat.admit(); !admitted)
+  if (const Result<void> admitted = rules.has_login && !peer.local ? Result<void>{} : seat.admit(); !admitted)
     return refuse(503, admitted.refusal().text) && false;
   ParsedBody body{stream, buffer, parser};
   const auto& head = parser.get();

@@ -28,7 +28,7 @@ struct ConnectionRules {
   std::chrono::milliseconds idle_timeout{600000};  // between requests; for a TCP client to read on in a stream
   std::chrono::milliseconds read_timeout{60000};   // within one; for a TCP client to read on in a whole response
   std::function<bool(const Request&)> lasts{};     // whether the stream that answers it has no end of its own
-  bool has_login = false;  // a client without a certificate is a stranger until Request::on_login is called
+  bool has_login = false;  // a TCP client without a certificate is a stranger until Request::on_login is called
 };
 
 // Takes over `fd`, closes it at the end.

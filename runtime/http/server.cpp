@@ -77,6 +77,7 @@ struct Accepted {
   std::string address;            // empty on a unix socket
   std::string refusal;            // why it is not served; empty: it is
   std::optional<Peer> peer = {};  // unset: the socket tells
+  std::optional<std::uint32_t> uid = {};
 };
 
 }  // namespace
@@ -161,6 +162,7 @@ void HttpServer::State::serve_client(const Accepted& client) {
   }
   Peer peer = client.peer ? *client.peer : tunnel ? tunnel->peer() : peer_of(client.fd);
   peer.address = client.address;
+  peer.uid = client.uid;
   Seat seat{*this, client};
   std::string refusal = client.refusal;
   if (const Result<void> admitted = peer.certified ? seat.admit() : Result<void>{}; !admitted)
@@ -207,12 +209,13 @@ void HttpServer::State::leave(const Accepted& client) {
 void HttpServer::State::admit(Listener& listener, int fd, std::string refusal, std::optional<Peer> peer) {
   const std::string address = listener.is_tcp ? address_of_peer(fd) : std::string{};
   if (listener.is_tcp) probe_when_silent(fd);
+  const std::optional<std::uint32_t> uid = listener.is_tcp ? user_of_tcp_peer(fd) : std::nullopt;
   {
     const MutexLock lock{mutex};
     if (const Result<void> room = listener.places.has_room_for_user(); !room && !listener.is_tcp && refusal.empty())
       refusal = room.refusal().text;
     const bool has_room = refusal.empty() || listener.places.count(Places::Kind::refused) < kRefusalsMax;
-    if (!stopping && has_room && start({&listener, 0, fd, address, refusal, std::move(peer)})) return;
+    if (!stopping && has_room && start({&listener, 0, fd, address, refusal, std::move(peer), uid})) return;
   }
   if (refusal.empty()) refusal = stopping ? "the daemon is stopping" : "no thread or file is left for a new connection";
   FdStream stream{fd};

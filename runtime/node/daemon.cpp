@@ -14,7 +14,7 @@
 #include "netmesh/kernel/kernel_plane.h"
 #include "runtime/access/access_guard.h"
 #include "runtime/access/authorization_plugins.h"
-#include "runtime/access/reader_login.h"
+#include "runtime/access/listener_guard.h"
 #include "runtime/api/engine_api.h"
 #include "runtime/attempts/attempts.h"
 #include "runtime/build/unfinished_steps.h"
@@ -84,12 +84,9 @@ class Daemon {
   Result<void> take_access_settings(const DaemonConfig& config);
   SwarmParts swarm_parts();
   Result<void> open_plugins();
-  HttpServer::Options server_options(Answer answer);
   Result<void> open_sockets();
   Result<void> open_control();
-  Result<void> open_metrics();
-  Result<void> open_console();
-  void serve_remote_catalog();
+  Result<void> serve_readers();
 
   const DaemonConfig& config_;
   PassedSockets passed_;
@@ -110,6 +107,7 @@ class Daemon {
   std::shared_ptr<void> catalog_subscription_;
   std::unique_ptr<AccessLog> access_log_;
   std::unique_ptr<AccessGuard> guard_;
+  std::unique_ptr<ListenerGuard> listener_guard_;
   std::unique_ptr<AuthorizationPlugins> plugins_;
   std::unique_ptr<CurrentFacts> facts_;
   ManagerCalls manager_calls_;
@@ -118,19 +116,14 @@ class Daemon {
   std::unique_ptr<StandaloneHost> standalone_;
   std::unique_ptr<EngineApi> api_;
   std::unique_ptr<StreamApi> stream_api_;
-  std::shared_ptr<TlsContext> tls_;          // null: TCP sockets have none
-  std::shared_ptr<TlsContext> console_tls_;  // null: the console is not open to other machines
+  std::shared_ptr<TlsContext> tls_;  // null: TCP sockets have none
   ControlTunnel control_tunnel_;
   std::unique_ptr<HttpServer> server_;
   std::unique_ptr<ControlServer> control_;
-  std::unique_ptr<HttpServer> metrics_;
   std::unique_ptr<Console> console_;
   std::unique_ptr<LocalConsole> local_console_;
-  std::unique_ptr<ReaderLogin> console_login_, catalog_login_;
-  std::unique_ptr<HttpServer> console_server_;
-  ReaderPort catalog_port_;
+  ReaderPort metrics_port_, console_port_, catalog_port_;
   catalog::Catalog* served_catalog_ = nullptr;  // catalog_'s
-  std::unique_ptr<HttpServer> catalog_server_;
 };
 
 Result<void> Daemon::open_executor(const HostFacts& facts) {
@@ -176,11 +169,9 @@ void Daemon::start_mesh(const std::string& id) {
 
 // REQUIRES recovered containers.
 Result<void> Daemon::open_catalog(const HostFacts& facts) {
-  if (!config_.catalog_addr.empty()) {
-    Result<ReaderPort> port = open_reader_port(config_, "--catalog-addr", config_.catalog_addr);
-    if (!port) return port.refusal();
-    catalog_port_ = *std::move(port);
-  }
+  Result<ReaderPort> port = open_reader_port(config_, AccessToken::CATALOG);
+  if (!port) return port.refusal();
+  catalog_port_ = *std::move(port);
   Result<std::unique_ptr<catalog::Catalog>> served =
       serve_catalog(config_, catalog_port_.is_remote ? -1 : catalog_port_.fd);
   if (!served) return served.refusal();
@@ -260,7 +251,8 @@ Result<void> Daemon::open_components() {
   facts.labels.push_back(std::string{"skein.balancer="} + plane_->balancer());  // for `info`, and for constraints
   if (Result<void> opened = open_catalog(facts); !opened) return opened;
   access_log_ = std::make_unique<AccessLog>(clock_);
-  guard_ = std::make_unique<AccessGuard>(*access_log_);
+  guard_ = std::make_unique<AccessGuard>(*access_log_, &executor_->volumes());
+  listener_guard_ = std::make_unique<ListenerGuard>(*access_log_, config_.group);
   if (Result<void> taken = take_access_settings(config_); !taken) return taken;
   facts_ = std::make_unique<CurrentFacts>(config_, std::move(facts));
   sampler_ = std::make_unique<UsageSampler>(executor_->directory(), executor_->live(), clock_, config_.data_root);
@@ -286,18 +278,6 @@ Result<void> Daemon::open_plugins() {
   return plugins_->load(config_.authorization_plugins, kPluginStart);
 }
 
-HttpServer::Options Daemon::server_options(Answer answer) {
-  HttpServer::Options options;
-  options.rules.answer = std::move(answer);
-  options.on_stranger = [this](const std::string& address, const std::string& why) {
-    NodeAccess access;
-    access.mutable_access()->set_action("login");
-    access.mutable_access()->set_refusal("TLS: " + why);
-    access_log_->note_stranger(address, std::move(access));
-  };
-  return options;
-}
-
 Result<void> Daemon::open_sockets() {
   api_ = std::make_unique<EngineApi>(EngineApi::Options{
       *images_, executor_->directory(), executor_->live(), executor_->volumes(), *standalone_, actors_->engine(),
@@ -308,13 +288,14 @@ Result<void> Daemon::open_sockets() {
   stream_api_ = std::make_unique<StreamApi>(StreamApi::Options{[this] { return node_->gateway(); }, clock_});
   console_ = std::make_unique<Console>(Console::Options{
       [this] { return node_->gateway(); }, [this] { return node_->audit(); }, api_->answer(), api_->context()});
-  local_console_ = std::make_unique<LocalConsole>(*console_, rng_);
+  local_console_ = std::make_unique<LocalConsole>(
+      *console_, rng_, std::bind_front(&ListenerGuard::for_own_login, listener_guard_.get()));
   stream_api_->add_to(api_->router());
   local_console_->add_to(api_->router());
   control_tunnel_.add_to(api_->router());
   api_->router().guard_with(guard_->for_routes(api_->context()));
   console_->guard_with(guard_->for_routes(api_->context()));
-  HttpServer::Options options = server_options(plugins_->around(api_->answer()));
+  HttpServer::Options options = listener_guard_->for_operators(plugins_->around(api_->answer()));
   options.rules.lasts = asks_to_follow;
   options.rules.headers = api_->headers();
   server_ = std::make_unique<HttpServer>(std::move(options));
@@ -355,49 +336,18 @@ Result<void> Daemon::open_control() {
   return {};
 }
 
-Result<void> Daemon::open_metrics() {
-  if (config_.metrics_addr.empty()) return {};
-  const Result<TcpAddress> address = tcp_address(config_.metrics_addr);
-  if (!address) return address.refusal();
-  Result<int> listening = listen_loopback(address->host, address->port);
-  if (!listening) return listening.refusal();
-  HttpServer::Options options;
-  options.rules.answer = [this](Request& request) {
-    return answer_metrics(request, node_->gateway().get(), *sampler_);
-  };
-  metrics_ = std::make_unique<HttpServer>(std::move(options));
-  metrics_->accept_on(*listening);
-  spdlog::info("metrics: listening url=http://{}/metrics", config_.metrics_addr);
+Result<void> Daemon::serve_readers() {
+  Result<ReaderPort> metrics = open_reader_port(config_, AccessToken::METRICS);
+  if (!metrics) return metrics.refusal();
+  metrics_port_ = *std::move(metrics);
+  metrics_port_.serve(*listener_guard_,
+                      [this](Request& request) { return answer_metrics(request, node_->gateway().get(), *sampler_); });
+  Result<ReaderPort> console = open_reader_port(config_, AccessToken::CONSOLE);
+  if (!console) return console.refusal();
+  console_port_ = *std::move(console);
+  console_port_.serve(*listener_guard_, console_->answer());
+  if (catalog_port_.is_remote) catalog_port_.serve(*listener_guard_, served_catalog_->answer());
   return {};
-}
-
-// On the loopback with TLS if the API has it, as browsers may have been told to expect it.
-Result<void> Daemon::open_console() {
-  if (config_.console_addr.empty()) return {};
-  Result<ReaderPort> port = open_reader_port(config_, "--console", config_.console_addr);
-  if (!port) return port.refusal();
-  console_tls_ = port->tls;
-  const std::shared_ptr<const TlsContext> tls = port->is_remote ? port->tls : tls_;
-  console_login_ = std::make_unique<ReaderLogin>(*access_log_, "console", ReaderLogin::Page::login);
-  HttpServer::Options options =
-      server_options(port->is_remote ? console_login_->around(console_->answer()) : console_->answer_for_everybody());
-  options.rules.has_login = port->is_remote;
-  options.rules.headers = Console::headers();
-  console_server_ = std::make_unique<HttpServer>(std::move(options));
-  console_server_->accept_on(port->fd, tls);
-  spdlog::info("console: listening url={}://{}", tls ? "https" : "http", config_.console_addr);
-  return {};
-}
-
-void Daemon::serve_remote_catalog() {
-  if (!catalog_port_.is_remote) return;
-  catalog_login_ = std::make_unique<ReaderLogin>(*access_log_, "catalog", ReaderLogin::Page::none);
-  HttpServer::Options options = server_options(catalog_login_->around(served_catalog_->answer()));
-  options.rules.has_login = true;
-  options.connections_max = 2048;  // most of them wait
-  catalog_server_ = std::make_unique<HttpServer>(std::move(options));
-  catalog_server_->accept_on(catalog_port_.fd, catalog_port_.tls);
-  spdlog::info("catalog: listening url=https://{}/v1/catalog/services", config_.catalog_addr);
 }
 
 Result<void> Daemon::start() {
@@ -406,9 +356,7 @@ Result<void> Daemon::start() {
   if (Result<void> ok = open_plugins(); !ok) return ok;
   if (Result<void> ok = open_sockets(); !ok) return ok;
   if (Result<void> ok = open_control(); !ok) return ok;
-  if (Result<void> ok = open_metrics(); !ok) return ok;
-  if (Result<void> ok = open_console(); !ok) return ok;
-  serve_remote_catalog();
+  if (Result<void> ok = serve_readers(); !ok) return ok;
   unmap_unused_code();
   spdlog::info("Daemon has completed initialization");
   manager_.ready();
@@ -430,7 +378,7 @@ void Daemon::reload(const ReadConfig& read) {
   } else {
     spdlog::error("config: not reloaded, nothing changes error={:?}", taken.refusal().text);
   }
-  for (const std::shared_ptr<TlsContext>& tls : {tls_, console_tls_, catalog_port_.tls})
+  for (const std::shared_ptr<TlsContext>& tls : {tls_, metrics_port_.tls, console_port_.tls, catalog_port_.tls})
     if (const Result<void> renewed = tls ? tls->reload() : Result<void>{}; !renewed)
       spdlog::error("config: certificates not reloaded, the former ones stay error={:?}", renewed.refusal().text);
   manager_.ready();
@@ -456,11 +404,11 @@ void Daemon::stop() {
   if (images_) images_->stop_transfers();
   if (node_) node_->stop();  // first: calls that wait for the cluster are answered
   if (control_) control_->stop();
-  if (metrics_) metrics_->stop();
+  metrics_port_.stop();
   if (sampler_) sampler_->stop();
-  if (console_server_) console_server_->stop();
+  console_port_.stop();
   if (served_catalog_ != nullptr) served_catalog_->end_answers();
-  if (catalog_server_) catalog_server_->stop();
+  catalog_port_.stop();
   if (plugins_) plugins_->stop();
   manager_calls_.serve_by(nullptr);
   if (server_) server_->stop();

@@ -8,8 +8,8 @@
 
 #include "actors/plan/catalog/catalog_index.h"
 #include "actors/plan/catalog/registration.h"
+#include "runtime/access/listener_guard.h"
 #include "runtime/api/json/containers/container_json.h"
-#include "runtime/api/web_guard.h"
 #include "runtime/containers/standalone_containers.h"
 #include "runtime/http/listener.h"
 #include "runtime/swarm/node_addresses.h"
@@ -82,7 +82,7 @@ CatalogNode lone_node(const std::string& engine_id, const std::string& hostname)
 
 Result<std::unique_ptr<catalog::Catalog>> serve_catalog(const DaemonConfig& config, int listening) {
   if (config.catalog_addr.empty() && config.catalog_dns.empty()) return std::unique_ptr<catalog::Catalog>{};
-  auto served = std::make_unique<catalog::Catalog>(refuse_web_pages);
+  auto served = std::make_unique<catalog::Catalog>(ListenerGuard::check_origin, ListenerGuard::headers());
   if (listening >= 0) {
     served->serve_http(listening);
     spdlog::info("catalog: listening url=http://{}/v1/catalog/services", config.catalog_addr);

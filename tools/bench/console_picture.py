@@ -9,6 +9,7 @@ import sys
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tests", "integration"))
 import browser  # noqa: E402
+import console_login  # noqa: E402
 import lab  # noqa: E402
 import shell_image  # noqa: E402
 
@@ -39,8 +40,10 @@ def start_cluster(place: lab.Lab) -> lab.Daemon:
 
 def main() -> None:
     with lab.Lab() as place:
-        window = browser.Browser(start_cluster(place))
+        manager, url = start_cluster(place), "http://" + ADDRESS
+        window = browser.Browser(manager)
         try:
+            console_login.log_in(window, url, console_login.new_token(manager, url))
             window.devtools("Emulation.setDeviceMetricsOverride", width=WIDTH, height=HEIGHT, deviceScaleFactor=1,
                             mobile=False)
             window.open("http://%s/" % ADDRESS)

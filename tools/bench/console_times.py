@@ -19,9 +19,11 @@ import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tests", "integration"))
 import browser  # noqa: E402
+import console_login  # noqa: E402
 import lab  # noqa: E402
 
 ADDRESS = "127.0.0.1:8000"
+LOGIN: list[str] = []  # flags of curl
 # Runs before the page's own scripts: notes when it first shows the cluster and its problems, and each time it is busy.
 WATCH = """
 window.busy = [];
@@ -73,14 +75,14 @@ def spread(what: str, times_ms: "list[float]") -> None:
 
 def answer_times(node: lab.Daemon, path: str) -> None:
     ask = ["-o", "/dev/null", "-w", "%{time_total} %{size_download}", "http://%s/%s" % (ADDRESS, path)]
-    figures = [node.curl(*ask)[1].split() for _ in range(11)]
+    figures = [node.curl(*LOGIN, *ask)[1].split() for _ in range(11)]
     spread("GET %s, %d kB" % (path, int(figures[0][1]) // 1000), [1000 * float(time) for time, _ in figures])
 
 
 def is_quiet(node: lab.Daemon) -> bool:
     """No record is written for a second."""
-    index = json.loads(node.curl("http://%s/data/cluster?brief=1" % ADDRESS)[1])["index"]
-    return "true" not in node.curl("--max-time", "1", "http://%s/data/changes?after=%d" % (ADDRESS, index))[1]
+    index = json.loads(node.curl(*LOGIN, "http://%s/data/cluster?brief=1" % ADDRESS)[1])["index"]
+    return "true" not in node.curl(*LOGIN, "-m", "1", "http://%s/data/changes?after=%d" % (ADDRESS, index))[1]
 
 
 def open_page(window: browser.Browser, page: str) -> float:
@@ -135,7 +137,9 @@ def main() -> None:
         subprocess.run([lab.binary("long_log"), node.data_root + "/swarm", str(records), str(services), str(tasks),
                         str(nodes)], check=True)
         node.start()
-        lab.wait_until(lambda: node.curl("http://%s/data/cluster" % ADDRESS)[0] == 0, "the state", 60)
+        lab.wait_until(lambda: node.http("GET", "/nodes")[0] == 200, "the state", 60)
+        token = console_login.new_token(node, "http://" + ADDRESS)
+        LOGIN.extend(console_login.cookie(token))
         lab.wait_until(lambda: is_quiet(node), "the leader has removed the old tasks", 120)
         answer_times(node, "data/cluster?brief=1")
         answer_times(node, "data/cluster?at=%d&brief=1" % (records // 2))
@@ -144,6 +148,7 @@ def main() -> None:
         answer_times(node, "data/events?count=100")
         window = browser.Browser(node)
         try:
+            console_login.log_in(window, "http://" + ADDRESS, token)
             window.run_before_pages(WATCH)
             look_around(node, window, folder)
         finally:

@@ -18,7 +18,7 @@ void describe_daemon(CLI::App& app, DaemonConfig& config) {
   app.add_option("-p,--pidfile", config.pidfile, "Path for the daemon's PID file (default <exec-root>/skeind.pid)");
   app.add_option("--label", config.labels, "Set key=value labels on the daemon");
   app.add_option("--hostname", config.hostname, "Name of this node (default: the machine's host name)");
-  app.add_option("--metrics-addr", config.metrics_addr, "Loopback address (HOST:PORT) that serves Prometheus metrics");
+  app.add_option("--metrics-addr", config.metrics_addr, "Address (HOST:PORT) that serves Prometheus metrics");
   app.add_option("--catalog-addr", config.catalog_addr,
                  "Address (HOST:PORT) that serves the catalog of published ports, with Consul's HTTP API");
   app.add_option("--catalog-dns", config.catalog_dns,

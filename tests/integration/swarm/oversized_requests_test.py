@@ -22,6 +22,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 import certificates
+import console_login
 import shell_image
 from lab import REPOSITORY, Lab, binary, wait_until
 from reach import Reach
@@ -205,7 +206,9 @@ class OversizedRequestsTest(unittest.TestCase):
         self.check_heads(lambda: self.tls(CONSOLE, ""), [{"method": "POST", "path": "/login", "body": "form"}])
         console = [row for row in console if row["body"] != "form"]
         self.check_heads(lambda: self.tls(CONSOLE), console)
-        self.check_heads(lambda: self.tcp(self.local, CONSOLE), console)
+        token = console_login.new_token(self.local, "http://127.0.0.1:%d" % CONSOLE)
+        self.check_heads(lambda: self.tcp(self.local, CONSOLE),
+                         [dict(row, path=with_parameter(row["path"], "token=" + token)) for row in console])
         self.check_heads(lambda: self.tcp(self.node, METRICS), operations("metrics"))
         for connect in (lambda: self.tls(CATALOG), lambda: self.tcp(self.local, CATALOG)):
             self.check_heads(connect, catalog_operations(), MIB)

@@ -97,8 +97,8 @@ class ReaderTest(unittest.TestCase):
         self.addCleanup(manager.docker, "service", "rm", "quiet")
         for name, flags in (("removed", ()), ("expiring", ("--expires", "5s"))):
             command = ["nsenter", "--net=/run/netns/" + self.outside, "curl", "-sS", "-N", "--max-time", "40",
-                       "-D", "-", "-H", "Authorization: Bearer " + self.token(name, *flags),
-                       *certificates.curl_flags(manager.home),
+                       "-H", "Authorization: Bearer " + self.token(name, "--scope", "catalog,output", *flags),
+                       "-D", "-", *certificates.curl_flags(manager.home),
                        "https://%s:%d/services/quiet/logs?follow=1&stdout=1" % (manager.address, CONSOLE)]
             with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as follower:
                 assert follower.stdout

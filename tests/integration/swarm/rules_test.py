@@ -8,6 +8,7 @@ import subprocess
 import unittest
 import urllib.parse
 
+import console_login
 import operations
 import shell_image
 from lab import Lab, binary, wait_until
@@ -36,6 +37,7 @@ class RulesTest(unittest.TestCase):
             file.write('{"rules": []}')
         cls.node.flags += ["--access-rules", cls.rules, "--console", CONSOLE]
         cls.node.start().docker("swarm", "init", "--advertise-addr", "127.0.0.1")
+        cls.token = console_login.new_token(cls.node, "http://" + CONSOLE)
         shell_image.load(cls.node)
         cls.node.docker("run", "-d", "--name", "box", shell_image.NAME, "sleep", "1000")
         cls.node.create("web", "--replicas", "0", image=shell_image.NAME)
@@ -61,7 +63,7 @@ class RulesTest(unittest.TestCase):
             call = operations.grpc_message(operation)
             return [urllib.parse.unquote(operations.grpc_call(node.exec_root + "/control.sock", *call))]
         if operation["listener"] == "console":
-            answer = node.curl("-w", "%{http_code}", "http://" + CONSOLE + target)[1]
+            answer = node.curl("-w", "%{http_code}", *console_login.cookie(self.token), "http://" + CONSOLE + target)[1]
             self.assertTrue(answer.endswith("403"), answer)
             return [json.loads(answer[:-3])["message"]]
         texts = []
@@ -178,6 +180,71 @@ class RulesTest(unittest.TestCase):
         wanted = {("container prune", "gone"), ("volume prune", "gone"), ("network prune", "gone"),
                   ("network prune", "gone-overlay"), ("image prune", "gone:1"), ("network create", "gone")}
         wait_until(lambda: wanted <= {(each["action"], each.get("name")) for each in self.accesses()}, self.accesses)
+
+    def denied(self, typed, words, client=None, typed_text=""):
+        (client or self.node.docker)(*typed.split(), status=None, typed=typed_text)
+        self.assertRegex(self.node.stderr, words + ".*a rule of this node", typed)
+
+    def test_a_rule_on_an_object_holds_for_whatever_uses_it(self):
+        node, image = self.node, shell_image.NAME
+        for kind in ("secret", "config"):
+            node.docker(kind, "create", *PROD, "p-" + kind, "-", typed="content")
+            node.docker(kind, "create", "free-" + kind, "-", typed="content")
+        node.docker("volume", "create", *PROD, "p-here")
+        node.docker("network", "create", "--driver", "overlay", "--attachable", *PROD, "p-net")
+        node.create("p-mounter", "--replicas", "0", "--mount", "src=p-elsewhere,dst=/d,volume-label=tier=prod",
+                    image=image)
+        node.create("had-it", "--replicas", "0", "--secret", "p-secret", image=image)
+        before = node.skein("log", "tail", "--filter", "type=ServiceCreated").splitlines()[-1].split()[0]
+        node.docker("service", "update", "--detach", "--secret-rm", "p-secret", "had-it")
+        node.docker("run", "-d", "--name", "p-user", "-v", "p-here:/d", "--network", "p-net", image, "sleep", "1000")
+        self.addCleanup(node.docker, "service", "rm", "p-mounter", "had-it")
+        self.addCleanup(node.docker, "rm", "--force", "p-user")
+        self.addCleanup(self.set_rules)
+        uses = {"--secret p-secret": "secret p-secret", "--config p-config": "config p-config",
+                "--mount src=p-here,dst=/d": "volume p-here", "--mount src=p-elsewhere,dst=/d": "volume p-elsewhere",
+                "--network p-net": "network p-net",
+                "-l skein.http.host=a.test -l skein.http.port=80 -l skein.http.passwords=p-secret": "secret p-secret"}
+        for deny in (["*"], ["secret use", "config *", "volume use", "network use"]):
+            self.set_rules({"deny": deny, "labels": ["tier=prod"]})
+            for client in (node.docker, node.skein):
+                for flags, words in uses.items():
+                    self.denied("service create -d --no-resolve-image %s %s" % (flags, image), words, client)
+                self.denied("service update -d --secret-add p-secret had-it", "secret p-secret", client)
+                self.denied("service rollback -d had-it", "secret p-secret", client)
+            for flags in ("-v p-here:/d", "-v p-elsewhere:/d", "--volumes-from p-user", "--pid container:p-user"):
+                self.denied("create %s %s true" % (flags, image), "volume p-")
+            for flags in ("--network p-net", "--network container:p-user"):
+                self.denied("create %s %s true" % (flags, image), "network p-net")
+            self.denied("network connect p-net box", "")
+            self.denied("build --network p-net -", "network p-net", node.skein, typed_text="FROM " + image)
+            said = node.skein("revert", "--service", "had-it", "--to", before, "--yes", status=1) + node.stderr
+            self.assertIn("secret p-secret: a rule", said)
+        node.create("other", "--replicas", "0", "--secret", "free-secret", "--mount", "src=free,dst=/d", image=image)
+        node.docker("service", "rm", "other")
+
+    def test_a_stack_that_a_rule_stops_has_changed_nothing(self):
+        node = self.node
+        node.docker("secret", "create", *PROD, "of-prod", "-", typed="content")
+        stack = {"version": "3.8", "secrets": {"of-prod": {"external": True}}, "services": {
+            "a": {"image": shell_image.NAME, "deploy": {"replicas": 0}},
+            "b": {"image": shell_image.NAME, "deploy": {"replicas": 0}, "secrets": ["of-prod"]}}}
+        deploy = "stack deploy --detach --resolve-image never -c - "
+        node.skein(*(deploy + "first").split(), typed=json.dumps(stack))
+        self.addCleanup(node.docker, "service", "rm", "first_a", "first_b")
+        self.set_rules({"deny": ["secret use"], "labels": ["tier=prod"]})
+        for typed in (deploy + "second", deploy + "--plan second", "stack clone first second"):
+            self.denied(typed, "secret of-prod", node.skein, typed_text=json.dumps(stack))
+            self.assertNotIn("second", node.docker("service", "ls") + node.docker("network", "ls"))
+
+    def test_new_content_does_not_update_a_protected_service(self):
+        node = self.node
+        node.docker("secret", "create", "shared", "-", typed="one")
+        node.create("guarded", "--replicas", "0", "--secret", "shared", *PROD, image=shell_image.NAME)
+        self.addCleanup(node.docker, "service", "rm", "guarded")
+        self.set_rules({"deny": ["service update"], "labels": ["tier=prod"]})
+        node.skein("secret", "update", "shared", "-", typed="one")
+        self.denied("secret update shared -", "new content would update a service", node.skein, typed_text="two")
 
     def test_the_values_of_a_protected_service_are_not_erased(self):
         node = self.node

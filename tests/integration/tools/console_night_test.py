@@ -39,7 +39,8 @@ class ConsoleNightTest(ConsoleCase):
         cls.browser = Browser(laptop)
         cls.addClassCleanup(cls.browser.close)
         cls.browser.open(cls.url)
-        cls.browser.type("input[name=token]", manager.skein("access", "create", "--read-only", "bob") + ENTER)
+        token = manager.skein("access", "create", "--read-only", "--scope", "console,output", "bob")
+        cls.browser.type("input[name=token]", token + ENTER)
         wait_until(lambda: "nodes ready" in cls.browser.text(), cls.browser.text)
         cls.browser.complaints()  # the login page has the status 401
 

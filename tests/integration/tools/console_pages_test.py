@@ -5,6 +5,7 @@ import re
 import unittest
 
 import certificates
+import console_login
 from browser import Browser
 from console_case import ENTER, HOME, LEFT, TAB, ConsoleCase
 from lab import REPOSITORY, Lab, wait_until
@@ -48,6 +49,8 @@ class ConsolePagesTest(ConsoleCase):
         node.docker("create", "--name", "by-hand", "--volume", "notes:/notes", "skein/whoami:1")
         cls.browser = Browser(node)
         cls.addClassCleanup(cls.browser.close)
+        cls.token = console_login.new_token(node, cls.url)
+        console_login.log_in(cls.browser, cls.url, cls.token)
 
     def tearDown(self):
         self.assert_no_complaints()
@@ -133,7 +136,8 @@ class ConsolePagesTest(ConsoleCase):
 
     def test_all_its_files_have_less_than_400_kb_and_name_no_other_site(self):
         folder = os.path.join(REPOSITORY, "runtime", "console", "page")
-        sizes = [self.node.curl("--fail", "-o", "/dev/null", "-w", "%{size_download}", f"{self.url}/{name}")
+        sizes = [self.node.curl("--fail", "-o", "/dev/null", "-w", "%{size_download}", f"{self.url}/{name}",
+                                *console_login.cookie(self.token))
                  for name in os.listdir(folder) + ["react.js", "react-dom.js"]]
         self.assertEqual({status for status, _ in sizes}, {0})
         self.assertLess(sum(int(size) for _, size in sizes), 400_000)

@@ -1,6 +1,7 @@
 """The console of a manager that has no leader."""
 import unittest
 
+import console_login
 from browser import Browser
 from console_case import ConsoleCase
 from lab import Lab
@@ -17,6 +18,7 @@ class ConsoleQuorumTest(ConsoleCase):
         self.url = "http://127.0.0.1:8800"
         self.browser = Browser(one)
         self.addCleanup(self.browser.close)
+        console_login.log_in(self.browser, self.url, console_login.new_token(one, self.url))
         self.open("nodes")
         self.shows("node2")
         two.kill()

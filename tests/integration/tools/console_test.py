@@ -3,6 +3,7 @@ import os
 import subprocess
 import unittest
 
+import console_login
 from browser import Browser
 from console_case import HOME, ConsoleCase
 from lab import Lab, binary, wait_until
@@ -22,6 +23,8 @@ class ConsoleTest(ConsoleCase):
         cls.node.wait_running("web", 1)
         cls.browser = Browser(cls.node)
         cls.addClassCleanup(cls.browser.close)
+        cls.token = console_login.new_token(cls.node, "http://" + ADDRESS)
+        console_login.log_in(cls.browser, "http://" + ADDRESS, cls.token)
 
     def test_a_service_is_followed_back_to_who_scaled_it(self):
         self.browser.open(f"http://{ADDRESS}/")
@@ -51,7 +54,7 @@ class ConsoleTest(ConsoleCase):
         self.shows("Record " + created, "1 of 1 managers have signed it", "skein log prove " + created)
         url = self.browser.run("return document.querySelector('a[download]').href")
         file = os.path.join(self.node.home, "claim.json")
-        self.assertEqual(self.node.curl("--fail", "-o", file, url)[0], 0)
+        self.assertEqual(self.node.curl("--fail", "-o", file, *console_login.cookie(self.token), url)[0], 0)
         self.assertIn("Proven to be in the log, and unchanged: 1 record.", self.node.skein("log", "check", file))
         self.node.create("unsigned", "--replicas", "0")
         self.browser.open(f"http://{ADDRESS}/#/service/unsigned")

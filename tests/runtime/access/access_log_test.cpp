@@ -111,7 +111,7 @@ TEST(AccessLogTest, ATokenNamesItsReaderUntilItExpiresOrIsRemoved) {
   token.set_expires_at_ns(clock.at.ns + 10);
   log.tokens_are({token});
   ASSERT_TRUE(log.reader_of("secret"));
-  EXPECT_EQ(*log.reader_of("secret"), "grafana");
+  EXPECT_EQ(log.reader_of("secret")->name(), "grafana");
   EXPECT_FALSE(log.reader_of("other"));
   EXPECT_FALSE(log.reader_of(""));
   clock.at.ns += 10;

@@ -16,7 +16,17 @@ class ReaderLoginTest : public ::testing::Test {
     AccessToken token;
     token.set_name("bob");
     token.set_digest(access::token_digest("good"));
-    log.tokens_are({token});
+    AccessToken scoped;
+    scoped.set_name("prometheus");
+    scoped.set_digest(access::token_digest("of the catalog"));
+    scoped.add_scopes(AccessToken::CATALOG);
+    AccessToken earlier;  // as release 0.3 has stored the token "abc"
+    earlier.set_name("old");
+    earlier.set_digest(
+        std::string{"\xba\x78\x16\xbf\x8f\x01\xcf\xea\x41\x41\x40\xde\x5d\xae\x22\x23"
+                    "\xb0\x03\x61\xa3\x96\x17\x7a\x9c\xb4\x10\xff\x61\xf2\x00\x15\xad",
+                    32});
+    log.tokens_are({token, earlier, scoped});
   }
   Response ask(ReaderLogin& login, Headers headers, const std::string& path = "/data/cluster",
                Peer peer = {"tls client", false, true}) {
@@ -25,14 +35,20 @@ class ReaderLoginTest : public ::testing::Test {
     request.target = *parse_target(path);
     request.headers = std::move(headers);
     request.peer = std::move(peer);
-    return login.around([](Request& asked) { return plain_response(200, asked.peer.principal); })(request);
+    return login.answer(
+        [this](Request& asked) {
+          last = asked.peer;
+          return plain_response(200, asked.peer.principal);
+        },
+        request);
   }
 
+  Peer last;
   FixedClock clock;
   AccessLog log{clock};
   LeaderEnd leader{log};
-  ReaderLogin console{log, "console", ReaderLogin::Page::login};
-  ReaderLogin catalog{log, "catalog", ReaderLogin::Page::none};
+  ReaderLogin console{log, AccessToken::CONSOLE};
+  ReaderLogin catalog{log, AccessToken::CATALOG};
 };
 
 TEST_F(ReaderLoginTest, ATokenComesInAnyOfThreeWaysAndNamesItsReader) {
@@ -58,6 +74,17 @@ TEST_F(ReaderLoginTest, OthersAreTurnedAway) {
   EXPECT_EQ(ask(console, {}, "/style.css").status, 200);
   EXPECT_EQ(ask(console, {}, "/app.js").status, 401);
   EXPECT_EQ(leader.accesses(1).at(0).refusal(), "this token is not known, or was removed");
+}
+
+TEST_F(ReaderLoginTest, ATokenOpensOnlyItsScopes) {
+  EXPECT_EQ(ask(catalog, {{"X-Consul-Token", "of the catalog"}}).status, 200);
+  EXPECT_EQ(ask(console, {{"X-Consul-Token", "of the catalog"}}).status, 401);
+}
+
+TEST_F(ReaderLoginTest, ATokenOfAnEarlierReleaseReadsAllButOutput) {
+  EXPECT_EQ(ask(catalog, {{"X-Consul-Token", "abc"}}).body, "old (token)");
+  EXPECT_EQ(ask(console, {{"X-Consul-Token", "abc"}}).body, "old (token)");
+  EXPECT_TRUE(last.lacks_output);
 }
 
 TEST_F(ReaderLoginTest, ACertificateIsEnough) {
