@@ -18,14 +18,14 @@ namespace {
 constexpr std::size_t kLabelsNamed = 3;
 constexpr std::int64_t kJoinTime_ns = 60'000'000'000;  // a node that is first ready later than this has not just joined
 
-// " (-zone=a, +zone=b)"
+// " (-rack, +zone)". The values are not for readers.
 std::string label_changes(const Labels& before, const Labels& after) {
   std::vector<std::string> changes;
   const auto add_missing = [&changes](const char* sign, const Labels& from, const Labels& in) {
     std::set<std::pair<std::string_view, std::string_view>> known;
     for (const Label& label : in) known.emplace(label.key(), label.value());
     for (const Label& label : from)
-      if (!known.contains({label.key(), label.value()})) changes.push_back(sign + label.key() + "=" + label.value());
+      if (!known.contains({label.key(), label.value()})) changes.push_back(sign + label.key());
   };
   add_missing("-", before, after);
   add_missing("+", after, before);
@@ -36,8 +36,9 @@ std::string label_changes(const Labels& before, const Labels& after) {
   return changes.empty() ? "" : fmt::format(" ({})", fmt::join(changes, ", "));
 }
 
-std::string node_spec_action(const NodePtr& before, const NodeSpec& spec, const std::string& noun) {
-  if (!before) return "updated " + noun;
+std::string node_spec_action(const NodePtr& before, const NodePtr& after, const std::string& noun) {
+  if (!before || !after) return "updated " + noun;
+  const NodeSpec& spec = after->spec();
   const std::string labels = label_changes(before->spec().labels(), spec.labels());
   if (before->spec().availability() != spec.availability()) {
     const char* verb = spec.availability() == NodeSpec::DRAIN   ? "drained"
@@ -159,7 +160,8 @@ std::string Narrator::node_action(const Record& record, const Event& event, cons
       return fmt::format("{} removed {}", person, noun);
     case Event::kNodeSpecChanged:
       return person + " " +
-             node_spec_action(facts_.node_at(record.index() - 1, event.id()), event.node_spec_changed().spec(), noun);
+             node_spec_action(facts_.node_at(record.index() - 1, event.id()),
+                              facts_.node_at(record.index(), event.id()), noun);
     case Event::kNodeRoleChanged:
       return fmt::format("{} became a {}", noun, skein::name_of(event.node_role_changed().role()));
     case Event::kNodeDescribed:

@@ -150,9 +150,9 @@ TEST_F(Sentences, AServiceSaysWhyItLacksTasksAndATaskWhatEndedItsWait) {
                                             [](NodeSpec& spec) { set_label(*spec.mutable_labels(), "zone", "a"); }));
   EXPECT_EQ(say("waits"),
             "waits.1 runs on node2 because alice created service waits at T (ticket of alice); it waited until bob "
-            "changed the labels of node2 (+zone=a) at T (ticket of bob).");
+            "changed the labels of node2 (+zone) at T (ticket of bob).");
   EXPECT_EQ(say("agent", 0),
-            "agent.node2 runs on node2 because bob changed the labels of node2 (+zone=a) at T (ticket of bob).");
+            "agent.node2 runs on node2 because bob changed the labels of node2 (+zone) at T (ticket of bob).");
 }
 
 TEST_F(Sentences, AServiceSaysThatATaskWasNotRestartedOrThatItWasScaledToZero) {
