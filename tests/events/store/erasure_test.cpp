@@ -74,6 +74,12 @@ class ErasureOnDiskTest : public testing::Test {
     }
   }
 
+  static void add_task(Snapshot& state, const Task& task) { *state.add_tasks() = task; }
+  static void add_task(StateDelta& state, const Task& task) {
+    *state.mutable_tasks() += task.SerializeAsString();
+    state.add_task_sizes(static_cast<std::uint32_t>(task.ByteSizeLong()));
+  }
+
   template <class State>
   std::string state_with_value(std::uint64_t index) {
     State state;
@@ -82,6 +88,13 @@ class ErasureOnDiskTest : public testing::Test {
     spec.set_service_id("s1");
     spec.set_version(leaked.front());
     *spec.mutable_spec() = spec_with_value(kLeaked, 0);
+    for (const auto& [id, error] : {std::pair{"t1", kLeaked}, std::pair{"t2", kNotLeaked}}) {
+      Task task;
+      task.set_id(id);
+      task.mutable_status()->set_error(std::string{error});
+      task.mutable_status()->set_error_is_erasable(true);
+      add_task(state, task);
+    }
     return state.SerializeAsString();
   }
 
@@ -97,6 +110,7 @@ class ErasureOnDiskTest : public testing::Test {
     event.set_id("s1");
     event.mutable_values_erased()->mutable_records()->Assign(leaked.begin(), leaked.end());
     event.mutable_values_erased()->mutable_versions()->Assign(leaked.begin(), leaked.end());
+    event.mutable_values_erased()->add_error_tasks("t1");
     CHECK(log->append(group_of({next_record(event)})));
     return log->last();
   }
@@ -183,6 +197,7 @@ TEST_F(ErasureOnDiskTest, NoFileKeepsASealedCopyAndLaterWritesBringNoneBack) {
   open();
   expect_only_the_leaked_erased(written);
   EXPECT_EQ((*log->snapshot_before(log->last()))->specs(0).spec().erased_by(), erasure.value());
+  EXPECT_EQ((*log->snapshot_before(log->last()))->tasks(1).status().error(), kNotLeaked);
 }
 
 TEST_F(ErasureOnDiskTest, ReplacingTheRecordsAloneLeavesCopies) {

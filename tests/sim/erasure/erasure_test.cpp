@@ -255,6 +255,26 @@ TEST_F(ErasureTest, TheOutputOfOneTaskIsErased) {
   for (const auto& host : swarm.hosts()) EXPECT_FALSE(host->executor.containers.contains(failed[0]));
 }
 
+TEST_F(ErasureTest, ErrorsAndLabelsAreErasedFromRecordsSnapshotsAndTheState) {
+  for (const auto& host : swarm.hosts()) host->executor.refuse_prepare = "cannot use <error>";
+  set_password("db", "<current>");
+  give(update_of("db", [](ServiceSpec& spec) {
+    spec.add_labels()->set_key("url");
+    spec.mutable_labels()->rbegin()->set_value("<label>");
+  }));
+  swarm.pass(60s);
+  for (const auto& host : swarm.hosts()) host->executor.refuse_prepare.clear();
+  give(update_of("db", [](ServiceSpec& spec) {
+    spec.clear_labels();
+    spec.mutable_task()->set_force_update(1);
+  }));
+  swarm.pass(60s);
+  expect_everywhere({}, {"<error>", "<label>"});
+  EXPECT_GT(erase("db").services(0).errors(), 1U);
+  wait_until_finished();
+  expect_everywhere({"<error>", "<label>"}, {"<current>"});
+}
+
 TEST_F(ErasureTest, ASnapshotThatLacksOtherValuesOrHasWrongOnesIsAFinding) {
   set_password("web", "<other>");
   set_password("db", "<old>");
