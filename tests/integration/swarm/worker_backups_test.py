@@ -1,4 +1,5 @@
 """A worker's volumes are backed up and restored through the leader, and the worker gets no access to the repository."""
+import contextlib
 import json
 import os
 import pathlib
@@ -27,9 +28,10 @@ def has_in_memory(pid, *words):
     with open("/proc/%d/mem" % pid, "rb", buffering=0) as memory:
         for begin, end in re.findall(r"^(\w+)-(\w+) rw", pathlib.Path("/proc/%d/maps" % pid).read_text(), re.M):
             memory.seek(int(begin, 16))
-            block = memory.read(int(end, 16) - int(begin, 16))
-            if any(word.encode() in block for word in words):
-                return True
+            with contextlib.suppress(OSError):  # it was unmapped meanwhile
+                block = memory.read(int(end, 16) - int(begin, 16))
+                if any(word.encode() in block for word in words):
+                    return True
     return False
 
 
