@@ -201,6 +201,10 @@ class RulesTest(unittest.TestCase):
         self.addCleanup(node.docker, "service", "rm", "p-mounter", "had-it")
         self.addCleanup(node.docker, "rm", "--force", "p-user")
         self.addCleanup(self.set_rules)
+        context = os.path.join(node.home, "context")
+        os.mkdir(context)
+        with open(context + "/Dockerfile", "w", encoding="ascii") as file:
+            file.write("FROM " + image)
         uses = {"--secret p-secret": "secret p-secret", "--config p-config": "config p-config",
                 "--mount src=p-here,dst=/d": "volume p-here", "--mount src=p-elsewhere,dst=/d": "volume p-elsewhere",
                 "--network p-net": "network p-net",
@@ -217,7 +221,7 @@ class RulesTest(unittest.TestCase):
             for flags in ("--network p-net", "--network container:p-user"):
                 self.denied("create %s %s true" % (flags, image), "network p-net")
             self.denied("network connect p-net box", "")
-            self.denied("build --network p-net -", "network p-net", node.skein, typed_text="FROM " + image)
+            self.denied("build --network p-net " + context, "network p-net", node.skein)
             said = node.skein("revert", "--service", "had-it", "--to", before, "--yes", status=1) + node.stderr
             self.assertIn("secret p-secret: a rule", said)
         node.create("other", "--replicas", "0", "--secret", "free-secret", "--mount", "src=free,dst=/d", image=image)
