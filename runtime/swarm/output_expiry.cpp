@@ -16,7 +16,8 @@ namespace {
 constexpr std::chrono::seconds kOutputExpiryLook{10};
 constexpr std::int64_t kUnsaidKeep_ns = kSecondNs * 7 * 86'400;  // the default of --output-keep-age
 constexpr std::int64_t kOutputKeepMax_ns = kSecondNs * 100 * 366 * 86'400;
-constexpr std::int64_t kEarlyShare = 7;  // lines may go this part of their time early
+constexpr std::int64_t kExpiryPause_ns = 600 * kSecondNs;  // whatever times the nodes name
+constexpr std::int64_t kEarlyShare = 7;                    // lines may go this part of their time early
 
 }  // namespace
 
@@ -43,6 +44,7 @@ Result<void> OutputExpiry::look(Gateway& gateway) {
   std::erase_if(logged_, [first = gateway.first_index()](const Logged& each) { return each.index < first.value(); });
   const std::int64_t now_ns = gateway.cluster_time().value_or(clock_.now()).ns;
   if (std::ranges::none_of(logged_, [now_ns](const Logged& each) { return each.expires_ns <= now_ns; })) return {};
+  if (clock_.steady_ns() < pause_until_ns_) return {};
   Command command;
   ValuesErased& erased = *command.mutable_erase_values()->mutable_erased();
   const auto is_due = [now_ns](const Logged& each) { return each.soon_ns <= now_ns; };
@@ -54,6 +56,7 @@ Result<void> OutputExpiry::look(Gateway& gateway) {
   const std::uint64_t last = *erased.records().rbegin();
   const Outcome outcome = gateway.submit(std::move(command), {"skein", "expiry"});
   if (outcome.code() != 0) return Refusal{static_cast<Errc>(outcome.code()), outcome.text()};
+  pause_until_ns_ = clock_.steady_ns() + kExpiryPause_ns;
   std::erase_if(logged_, [&](const Logged& each) { return each.index <= last && is_due(each); });
   return {};
 }

@@ -39,7 +39,8 @@ class OutputExpiry {
   std::atomic<bool> is_closing_{false};
   // Used by jobs of owner_ only.
   LogIndex read_upto_;
-  std::vector<Logged> logged_;  // by index
+  std::vector<Logged> logged_;       // by index
+  std::int64_t pause_until_ns_ = 0;  // steady; after an erasure
   WorkPool owner_{1};
 };
 
