@@ -57,6 +57,8 @@ class ReaderGateway final : public Gateway {
  public:
   explicit ReaderGateway(std::shared_ptr<Gateway> gateway) : inner_{std::move(gateway)} {}
 
+  std::optional<std::string> key() const { return value_key(*inner_); }
+
   std::unique_ptr<LogTail> tail(LogIndex from) override { return std::make_unique<ReaderTail>(inner_, from); }
   Result<RecordPtr> record(LogIndex index) override {
     Result<RecordPtr> found = inner_->record(index);
@@ -122,6 +124,12 @@ std::optional<std::string> value_key(Gateway& gateway) {
 
 std::shared_ptr<Gateway> reader_gateway(std::shared_ptr<Gateway> gateway) {
   return std::make_shared<ReaderGateway>(std::move(gateway));
+}
+
+void hide_like_records(Gateway& gateway, google::protobuf::Message& part) {
+  const auto* of_reader = dynamic_cast<const ReaderGateway*>(&gateway);
+  if (of_reader == nullptr || !has_values(part)) return;
+  if (const std::optional<std::string> key = of_reader->key()) hide_values(part, *key);
 }
 
 std::shared_ptr<Gateway> gateway_for_reader(const Request& request, std::shared_ptr<Gateway> gateway) {

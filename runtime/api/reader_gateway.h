@@ -23,6 +23,8 @@ std::optional<std::string> value_key(Gateway& gateway);
 
 // Refuses payloads, and all commands but those that read a status.
 std::shared_ptr<Gateway> reader_gateway(std::shared_ptr<Gateway> gateway);
+// For a copy of a part of the View: hides its values if `gateway` hides those of records. Not within Gateway::read().
+void hide_like_records(Gateway& gateway, google::protobuf::Message& part);
 // `gateway` itself, unless is_reader().
 std::shared_ptr<Gateway> gateway_for_reader(const Request& request, std::shared_ptr<Gateway> gateway);
 

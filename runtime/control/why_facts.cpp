@@ -7,6 +7,7 @@
 #include "actors/plan/service/cause_onset.h"
 #include "events/domain/service.h"
 #include "events/views/event_targets.h"
+#include "runtime/api/reader_gateway.h"
 #include "runtime/control/last_seen.h"
 
 namespace skein {
@@ -80,6 +81,12 @@ NodePtr LogFacts::node_at(std::uint64_t index, const std::string& id) {
   NodePtr node;
   read_state(index, false, [&](const View& view) { node = view.node(id); });
   return node;
+}
+
+TaskStatus LogFacts::shown_status(const Task& task) {
+  TaskStatus status = task.status();
+  hide_like_records(gateway_, status);
+  return status;
 }
 
 KnownTask LogFacts::task_at(std::uint64_t index, const std::string& id) {

@@ -113,8 +113,8 @@ std::string Narrator::end_clause(const Record& record, const std::string& task_i
   if (!known.task) return "a task ended at " + time_words(record.at_ns());
   add_end_of_task(record, known);
   const Task& task = *known.task;
-  const EndWords words =
-      end_words(task.status(), task.node_id().empty() ? "" : facts_.name_of(Aggregate::node, task.node_id()));
+  const EndWords words = end_words(facts_.shown_status(task),
+                                   task.node_id().empty() ? "" : facts_.name_of(Aggregate::node, task.node_id()));
   constexpr std::int64_t kLateReport_ns = 10 * kSecondNs;
   const std::int64_t ended_ns = task.status().at_ns();
   std::string when = time_words(record.at_ns());

@@ -86,7 +86,7 @@ class TaskStory {
   std::string ended_sentence() {
     std::string text = narrator_.clause({Cause::TASK_ENDED, task_.id(), task_.service_id(), ended_});
     if (!ended_ || !text.starts_with("it ")) {
-      const EndWords words = end_words(task_.status(), node_);
+      const EndWords words = end_words(facts_.shown_status(task_), node_);
       text = "it " + words.verb + words.detail;
     }
     return name_ + text.substr(2) + creation_words();
@@ -124,7 +124,7 @@ class TaskStory {
     if (task == nullptr || task->node_id().empty()) return {};
     const std::string node_name = facts_.name_of(Aggregate::node, task->node_id());
     if (is_creation && plan::ended_by_itself(*task)) {
-      const EndWords words = end_words(task->status(), node_name);
+      const EndWords words = end_words(facts_.shown_status(*task), node_name);
       return ", in place of a task that " + words.verb + words.detail;
     }
     std::string text = is_creation ? ", in place of a task on " + node_name : "";

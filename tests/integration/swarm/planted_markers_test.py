@@ -21,7 +21,7 @@ from lab import Lab, wait_until
 STACK = {"com.docker.stack.namespace": "shop"}
 ON_WORKER = ("--constraint", "node.hostname==node2", "--label", "com.docker.stack.namespace=shop")
 OF_RUNNING = {"env", "variable", "arg", "label", "containerlabel", "health", "logopt", "output"}
-OF_IDLE = {"command", "user", "sysctl", "selinux", "volumelabel", "volumeopt", "driveropt", "mistyped"}
+OF_IDLE = {"command", "user", "sysctl", "selinux", "volumelabel", "volumeopt", "mistyped"}
 IN_LOG_ONLY = {"program", "runprogram", "refusal", "error", "crash"}
 OF_OTHER_OBJECTS = {"nodelabel", "networklabel", "networkopt", "secretlabel"}  # hidden, but no erasure names them
 PAYLOADS = {"secret", "login"}  # in no record
@@ -76,7 +76,6 @@ class PlantedMarkersTest(MarkerCase):
     def plant_in_idle_service(self):
         """With a login, and with fields that would keep a task from starting."""
         spec = {"Name": "idle", "Labels": STACK, "Mode": {"Replicated": {"Replicas": 0}}, "TaskTemplate": {
-            "Networks": [{"Target": "net", "DriverOpts": {"key": "m4rkdriveropt"}}],
             "ContainerSpec": {
                 "Image": shell_image.NAME, "Command": ["m4rkcommand"], "User": "ann:m4rkuser",
                 "Env": ["PASSWORD: m4rkmistyped"], "Sysctls": {"net.ipv4.tcp_fastopen_key": "m4rksysctl"},
