@@ -112,7 +112,7 @@ Result<std::string> restore_consequence(const ClusterVolume& state, const Restor
     if (!state.backup().id().empty()) content += ", with the data of " + rfc3339(WallTime{state.backup().data_at_ns()});
   }
   return fmt::format(
-      "The tasks that use {} stop, and it returns to {}. {}", name, content,
+      "The tasks that use {} and all others of their stack stop, and it returns to {}. {}", name, content,
       body.owner_is_lost() ? "What was written later will be missing." : "The present data is kept as a snapshot.");
 }
 
