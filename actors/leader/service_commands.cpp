@@ -10,6 +10,7 @@
 #include "events/domain/file_versions.h"
 #include "events/domain/kept_contents.h"
 #include "events/domain/service.h"
+#include "events/domain/spec/volume_options.h"
 #include "events/domain/update_warnings.h"
 #include "events/domain/volume_homes.h"
 
@@ -33,8 +34,28 @@ Result<Decision> followed_by(Result<Decision> decision, const std::vector<Event>
   return decision;
 }
 
+// All tasks of a cluster volume run on its owner. The label skein.volumes says that they may write at the same time.
+Result<void> check_one_writer(const Admission& admission, const Service& present, const ServiceSpec& wanted) {
+  const bool is_stopped = present.spec().has_replicated() && present.spec().replicated().replicas() == 0;
+  if (wanted.replicated().replicas() < 2 || std::ranges::contains(wanted.labels(), "skein.volumes", &Label::key) ||
+      !service::has_one_slot(is_stopped ? present.previous_spec() : present.spec()))
+    return {};
+  const std::vector<Object> volumes = admission.objects(Aggregate::volume);
+  const std::vector<volume::Mounted> first = volume::mounted_by(wanted, 1);
+  for (const volume::Mounted& each : volume::mounted_by(wanted, 2))
+    if (!each.mount->read_only() && std::ranges::contains(first, each.name, &volume::Mounted::name) &&
+        std::ranges::contains(volumes, each.name, &Object::name))
+      return Refusal{Errc::conflict, "further tasks of service " + wanted.name() + " would write to volume " +
+                                         each.name +
+                                         " at the same time; if its program allows that, add the label "
+                                         "skein.volumes=shared to the service"};
+  return {};
+}
+
 Result<void> check_owned_volumes(const Admission& admission, const std::string& service_id, const ServiceSpec& wanted) {
   if (!admission.cluster()) return {};
+  if (const ServicePtr present = admission.service(service_id))
+    if (Result<void> alone = check_one_writer(admission, *present, wanted); !alone) return alone;
   const auto is_mounted = [&](const VolumeHome& home) {
     const NodePtr node = admission.nodes()->find(home.node_id());
     return node && std::ranges::contains(node->description().mounted_volumes(), home.volume());

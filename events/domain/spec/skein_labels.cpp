@@ -37,8 +37,8 @@ Result<void> validate_skein_labels(const ServiceSpec& spec) {
     if (*text != "true" && *text != "false") return invalid(kRebalance, "must be true or false, not '" + *text + "'");
     if (!spec.has_replicated()) return invalid(kRebalance, "only a replicated service can be rebalanced");
   }
-  if (const std::string* text = find(spec, kVolumes); text != nullptr && *text != "disposable")
-    return invalid(kVolumes, "must be disposable, not '" + *text + "'");
+  if (const std::string* text = find(spec, kVolumes); text != nullptr && *text != "disposable" && *text != "shared")
+    return invalid(kVolumes, "must be disposable or shared, not '" + *text + "'");
   if (const std::string* text = find(spec, kFailoverAfter); text != nullptr && !failover_after_ns(spec))
     return invalid(kFailoverAfter, "must be a time such as 0s, 30s or 5m, and 24h at most, not '" + *text + "'");
   if (const auto routes = route::parse_routes(spec); !routes) return routes.refusal();

@@ -21,6 +21,21 @@ class VolumeGuardsTest(unittest.TestCase):
             shell_image.load(host)
         return hosts
 
+    def test_a_cluster_volume_gets_a_second_writer_only_by_a_label(self):
+        (node,) = self.begin(workers=0)
+        node.docker("service", "create", "--detach", "--no-resolve-image", "--name", "db", "--stop-grace-period", "0s",
+                    "--label", "skein.backup.skip=/data", "--mount",
+                    "src=data,dst=/data,volume-driver=skein,volume-opt=copies=1", shell_image.NAME, "sleep", "1000")
+        self.assertEqual(node.stderr, "")
+        node.wait_running("db", 1)
+        for before in ("db=1", "db=0"):
+            node.docker("service", "scale", "--detach", before)
+            node.docker("service", "scale", "--detach", "db=2", status=1)
+            self.assertIn("skein.volumes=shared", node.stderr)
+        node.docker("service", "update", "--detach", "--no-resolve-image", "--label-add", "skein.volumes=shared",
+                    "--replicas", "2", "db")
+        node.wait_running("db", 2)
+
     def test_an_owned_volume_is_neither_created_empty_nor_removed_in_passing(self):
         manager, worker = self.begin(workers=1)
         manager.docker("volume", "create", "-d", "skein", "-o", "copies=1", "-o", "size=256M", "copied")
