@@ -50,16 +50,25 @@ struct Candidate {
 };
 
 // An owner that is only cut off writes until its lease ends, which counts against max-loss.
+std::int64_t worst_loss_ns(const volume::Options& options, const MissingWrites& missing) {
+  return missing.until_ns - missing.from_ns + (volume::kLeasePeriods - 1) * options.period_ns();
+}
+
+// Only a standby has given the owner a lease.
+std::string lacked_writes(const volume::Options& options, const std::optional<MissingWrites>& missing,
+                          bool is_a_standby) {
+  if (!missing) return "the writes of an unknown time";
+  return fmt::format("up to {} of writes if that node is off, and {} if it is only cut off",
+                     whole_seconds_up(missing->until_ns - missing->from_ns),
+                     is_a_standby ? "up to " + whole_seconds_up(worst_loss_ns(options, *missing)) : "all later ones");
+}
+
 std::string objection_to_loss(const volume::Options& options, const std::optional<MissingWrites>& missing,
                               bool is_a_standby) {
   if (options.failover_ns == 0) return "its failover is manual";
   if (options.max_loss_ns == 0) return "it states no max-loss";
   if (!is_a_standby) return "that copy is no standby";
-  if (!missing) return "that may be more than max-loss allows";
-  const std::int64_t worst_ns =
-      missing->until_ns - missing->from_ns + (volume::kLeasePeriods - 1) * options.period_ns();
-  if (worst_ns <= options.max_loss_ns) return {};
-  return fmt::format("{} if that node is only cut off, which is more than max-loss allows", whole_seconds_up(worst_ns));
+  return missing && worst_loss_ns(options, *missing) <= options.max_loss_ns ? "" : "max-loss may not cover that";
 }
 
 std::string objection_to_copy(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeCopy& copy,
@@ -79,10 +88,8 @@ std::string objection_to_copy(const VolumeFacts& facts, const ClusterVolume& vol
                        copy.hostname(), command);
   const std::string objection = objection_to_loss(options, missing, is_a_standby);
   if (objection.empty()) return {};
-  const std::string lack = missing ? "up to " + whole_seconds_up(missing->until_ns - missing->from_ns) + " of writes"
-                                   : "the writes of an unknown time";
-  return fmt::format("the copy on {} lacks {} ({}); to go on without them: {}", copy.hostname(), lack, objection,
-                     command);
+  return fmt::format("the copy on {} lacks {} ({}); to go on without them: {}", copy.hostname(),
+                     lacked_writes(options, missing, is_a_standby), objection, command);
 }
 
 Candidate candidate_of(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeCopy& copy,

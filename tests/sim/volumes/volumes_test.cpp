@@ -154,6 +154,7 @@ TEST_F(WithoutMaxLoss, APowerOffWaitsForAPersonAndNamesTheLoss) {
   EXPECT_FALSE(writes_elsewhere("data", former, 60 * kPeriod));
   EXPECT_TRUE(status().needs_failover());
   EXPECT_THAT(status().problem(), testing::ContainsRegex("lacks up to [1-4]s of writes.*skein volume failover data"));
+  EXPECT_THAT(status().problem(), testing::ContainsRegex("up to 1[1-4]s if it is only cut off"));
 }
 
 TEST_F(WithoutMaxLoss, AShutdownFailsOverWithEveryRow) {
