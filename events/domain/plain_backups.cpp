@@ -27,6 +27,7 @@ void end_plain_restore(Cluster& state, const PlainRestoreEnded& ended, std::uint
       home.set_node_id(home.restore().node_id());
       home.set_hostname(home.restore().hostname());
       home.set_index(index);
+      home.mutable_backup()->clear_failure();  // it was about data that has been replaced
     }
     home.clear_restore();
   }

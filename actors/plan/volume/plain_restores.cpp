@@ -149,6 +149,21 @@ class PlainRestoreStep {
     out_.cause = restore_.index();
   }
 
+  // A node that was taken for lost may return with newer data.
+  void note_data_left_behind() {
+    const auto describe = [this](auto& event, const VolumeHome& home, const auto& node) {
+      event.set_volume(name_);
+      event.set_service(home.service());
+      event.set_node_id(node.node_id());
+      event.set_hostname(node.hostname());
+    };
+    for (const VolumeHome* home : homes_) {
+      if (home->node_id() == restore_.node_id() || facts_.placer.node(home->node_id()) == nullptr) continue;
+      describe(*out_.events.emplace_back(event_for(facts_.cluster->id())).mutable_volume_left_behind(), *home, *home);
+      describe(*out_.events.emplace_back(event_for(facts_.cluster->id())).mutable_volume_placed(), *home, restore_);
+    }
+  }
+
   void end(const std::string& failure) {
     if (!out_.events.empty()) return;
     PlainRestoreEnded& ended = *out_.events.emplace_back(event_for(facts_.cluster->id())).mutable_plain_restore_ended();
@@ -156,6 +171,7 @@ class PlainRestoreStep {
     ended.set_index(restore_.index());
     ended.set_failure(backup::shortened(failure));
     out_.cause = restore_.index();
+    if (failure.empty()) note_data_left_behind();
     if (failure.empty() || !restore_.is_only_copy()) return void(facts_.memory.erase(name_));
     PlainRestore again = restore_;
     again.clear_index();

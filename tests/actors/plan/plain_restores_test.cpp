@@ -56,7 +56,9 @@ class PlainRestoresTest : public testing::Test {
 
   void log(const std::vector<Event>& events) {
     ++index_;
-    for (const Event& event : events) plain_backups::evolve(*cluster_, event, {index_, now_ns_});
+    for (const Event& event : events)
+      (volume_homes::is_about_volume(event) ? volume_homes::evolve : plain_backups::evolve)(*cluster_, event,
+                                                                                            {index_, now_ns_});
   }
   Result<void> restore(const std::string& volume, const std::string& service = {}) {
     RestorePlainVolume command;
@@ -115,6 +117,23 @@ TEST_F(PlainRestoresTest, TheTaskOfALostNodeWaitsUntilAnAttemptSucceeds) {
   EXPECT_EQ(fetch(), 1U);
   EXPECT_EQ(node_of("rows", "db"), "a");
   EXPECT_EQ(why_being_restored(facts_, "rows", "db"), "");
+}
+
+TEST_F(PlainRestoresTest, TheDataOfANodeThatMayReturnIsLeftBehind) {
+  own("rows", "db", "b");
+  cluster_->mutable_volumes(0)->set_hostname("b");
+  cluster_->mutable_volumes(0)->mutable_backup()->set_failure("its node is down");
+  auto down = std::make_shared<Node>(*placer_.node("b"));
+  down->mutable_status()->set_state(NodeStatus::DOWN);
+  placer_.upsert_node(std::move(down));
+  RestorePlainVolume command;
+  command.set_volume("rows");
+  command.set_owner_is_lost(true);
+  log(*decide_plain_restore(facts_, command));
+  fetch();
+  EXPECT_EQ(node_of("rows", "db"), "a");
+  EXPECT_EQ(cluster_->volumes(0).left_on(), "b");
+  EXPECT_EQ(cluster_->volumes(0).backup().failure(), "");
 }
 
 TEST_F(PlainRestoresTest, TwoVolumesOfOneNameComeBackOnTwoNodes) {
