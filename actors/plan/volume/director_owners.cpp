@@ -201,10 +201,21 @@ class VolumeSteps {
 
   // Only an owner that answers can release a standby; otherwise the standby is needed to take over.
   void follow_copies() {
-    if (!is_open()) return;
+    if (!is_open()) return forget_removed_nodes();
     const std::vector<VolumeCopy> copies = wanted_copies(facts_, volume_, now_ns_, out_);
     if (!std::ranges::equal(copies, volume_.copies(), same<VolumeCopy>))
       out_.events.push_back(copies_changed(volume_, copies));
+  }
+
+  // After a rebuild, a volume waits for its backup while the log still has the copies and snapshots of the old nodes.
+  void forget_removed_nodes() {
+    if (volume_.opening().source().backup().empty() || !volume_.opening().from().empty()) return;
+    const auto is_removed = [this](const auto& held) { return facts_.placer.node(held.node_id()) == nullptr; };
+    if (!std::ranges::all_of(volume_.copies(), is_removed)) return;
+    if (!volume_.copies().empty()) out_.events.push_back(copies_changed(volume_, {}));
+    if (volume_.snapshots().empty() || !std::ranges::all_of(volume_.snapshots(), is_removed)) return;
+    VolumeSnapshotsDropped& dropped = *add().mutable_volume_snapshots_dropped();
+    for (const VolumeSnapshot& snapshot : volume_.snapshots()) dropped.add_numbers(snapshot.number());
   }
 
   void follow_snapshots() { decide_snapshots(facts_, volume_, now_ns_, out_); }

@@ -77,6 +77,7 @@ class RebuildTest(unittest.TestCase):
         self.assertIn("Node %s is removed. Its labels were: old=manager" % second.name, said)
         wait_until(lambda: list(new.nodes()) == [new.name], new.nodes)
         wait_until(lambda: "is only in backup" in new.docker("service", "ps", "--no-trunc", "shop_db"), "it waits")
+        wait_until(lambda: worker.name not in new.skein("volume", "snapshot", "ls"), "the old snapshots are unlisted")
         other = self.lab.host().start()
         other.join(new)
         self.assertEqual(inside(other, "shop_db", "cat /mark /rows/t /copied/t; stat -c %u:%g /rows /rows/t").split(),
