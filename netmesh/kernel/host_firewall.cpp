@@ -147,27 +147,28 @@ Transit HostFirewall::update(const std::vector<std::string>& bridges) {
   return has_iptables_ ? Transit::dropped_by_iptables : Transit::dropped_by_own_table;
 }
 
-// Without rules in either chain DOCKER-USER, a change of the ports runs no program.
+// While neither chain DOCKER-USER has rules, further ports wait for the next sweep, so that they delay no container.
 bool HostFirewall::guard_relays(const BackendsByPort& ports) {
   const std::vector<PortKey> keys{std::from_range, std::views::keys(ports)};
-  const bool has_other_ports = std::exchange(relayed_, keys) != keys;
-  if (ports.empty() && !guards_relays_) return true;
-  if (!std::exchange(is_relay_due_, false) && !(has_other_ports && (guards_relays_ || !may_relay_))) return may_relay_;
+  if (std::exchange(relayed_, keys) != keys) has_new_ports_ = true;
+  const bool is_urgent = has_new_ports_ && (has_user_rules_ || relay_edits_.empty());
+  if (!std::exchange(is_relay_due_, false) && !is_urgent) return may_relay_;
+  has_new_ports_ = false;
+  if (ports.empty() && relay_edits_.empty()) return true;
   const Result<std::string> listing = list(kIp6tables);
   const std::string edits = listing ? relay_edits(*listing, relay_rules_, ports) : "";
   const bool is_applied = listing && edits == relay_edits_ && has_relay_rules(*listing);
   const Result<void> done = !listing ? listing.refusal() : is_applied ? Result<void>{} : edit(kIp6tables, edits);
-  relay_edits_ = done ? edits : "";
-  guards_relays_ = listing && !ports.empty() && (!relay_rules_.empty() || !rules_in(*listing, kUserChain).empty());
-  is_relay_due_ = ports.empty();
-  if (const bool may = done || (relay_rules_.empty() && !guards_relays_); std::exchange(may_relay_, may) && !may)
+  relay_edits_ = done && !ports.empty() ? edits : "";
+  has_user_rules_ = !relay_rules_.empty() || (listing && !rules_in(*listing, kUserChain).empty());
+  if (const bool may = done || !has_user_rules_; std::exchange(may_relay_, may) && !may)
     spdlog::warn("firewall: cannot update ip6tables; published ports are closed to IPv6 clients error={:?}",
                  done.refusal().text);
   return may_relay_;
 }
 
 bool HostFirewall::has_changed() const {
-  if (version_ != rules_version()) return true;
+  if (has_new_ports_ || version_ != rules_version()) return true;
   if (const auto due = user_chain_due_.load(); due != kNoTime && std::chrono::steady_clock::now() >= due) return true;
   return std::chrono::steady_clock::now() - read_at_.load() >= kLongestListingPause && has_legacy_table();
 }
@@ -188,7 +189,7 @@ Result<void> HostFirewall::clear() {
     if (auto removed = edit(kIp6tables, relay_removal(*six)); !removed) return removed;
     if (auto removed = edit(kIp6tables, filter_removal(*six)); !removed) return removed;
   }
-  guards_relays_ = false;
+  relay_edits_.clear();
   std::vector<std::string> programs = other_programs();
   programs.emplace_back(kIptables);
   for (const std::string& program : programs) {

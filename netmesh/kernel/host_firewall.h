@@ -61,10 +61,11 @@ class HostFirewall {
   std::vector<std::string> relay_rules_;  // from the last listings
   std::vector<PortKey> relayed_;          // as guard_relays() last got them
   std::string relay_edits_;               // last applied
-  bool is_relay_due_ = true, guards_relays_ = false, may_relay_ = true;
-  bool has_iptables_ = false;  // it has worked since the start
-  bool has_physdev_ = true;    // until a rule with this match is refused
-  std::string problem_;        // last logged
+  bool is_relay_due_ = true, has_user_rules_ = false, may_relay_ = true;
+  std::atomic<bool> has_new_ports_{false};  // which ip6tables lacks
+  bool has_iptables_ = false;               // it has worked since the start
+  bool has_physdev_ = true;                 // until a rule with this match is refused
+  std::string problem_;                     // last logged
   std::atomic<std::chrono::steady_clock::time_point> read_at_{};
   std::atomic<std::chrono::steady_clock::time_point> user_chain_due_{};  // when it is created again; 0: it exists
   std::atomic<std::uint64_t> version_{0};  // of the kernel's rules when they were last read

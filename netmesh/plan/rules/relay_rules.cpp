@@ -121,9 +121,8 @@ bool has_relay_rules(const std::string& listing) { return has_chain(listing, kRe
 
 std::string relay_edits(const std::string& listing, const std::vector<std::string>& rules,
                         const BackendsByPort& ports) {
+  if (ports.empty()) return relay_removal(listing);
   const std::string user_chain = has_user_chain(listing) ? "" : fmt::format("-N {}\n", kUserChain);
-  if (ports.empty() || (rules.empty() && rules_in(listing, kUserChain).empty()))
-    return has_relay_rules(listing) ? relay_removal(listing) : transaction(user_chain);
   std::string edits = user_chain + fmt::format(":{0} - [0:0]\n:{1} - [0:0]\n-A {0} -i lo -j RETURN\n-A {0} -j {2}\n",
                                                kRelayChain, kRelayPortsChain, kUserChain);
   for (const std::string& rule : rules) edits += fmt::format("-A {} {}\n", kRelayChain, rule);

@@ -136,8 +136,11 @@ class FirewallTest(TwoNetworks):
         self.node.docker("run", "-d", "--stop-signal", "KILL", "-p", "8082:80", SHELL, "httpd", "-f")
         self.assertFalse(connects(self.near, "fd77::1", 8082), "a new port is closed from the start")
         self.on_node("iptables -F DOCKER-USER")
-        wait_until(lambda: "SKEIN" not in self.on_node("ip6tables -S"), "Skein's rules are gone")
         self.reaches(self.near, "fd77::1", 8082)
+        self.on_node("ip6tables -I DOCKER-USER -j DROP")
+        self.assertFalse(connects(self.near, "fd77::1", 8082), "a rule of ip6tables holds at once")
+        self.node.docker("rm", "-f", *self.node.docker("ps", "-q").split())
+        wait_until(lambda: "SKEIN" not in self.on_node("ip6tables -S"), "Skein's rules are gone")
 
     def test_beside_the_rules_of_others(self):
         """Rules that drop everything give way to containers, and rules that name somebody hold."""
