@@ -9,6 +9,7 @@ from console_case import HOME, ConsoleCase
 from lab import Lab, binary, wait_until
 
 ADDRESS = "127.0.0.1:8000"  # in a network namespace of the test's own
+SHOWN_LABEL = "com.docker.stack.image"  # readers get its value
 
 
 class ConsoleTest(ConsoleCase):
@@ -19,7 +20,7 @@ class ConsoleTest(ConsoleCase):
         cls.node = cls.lab.daemon()
         cls.node.flags += ["--console", ADDRESS]
         cls.node.start().swarm()
-        cls.node.create("web", "--replicas", "1", "--publish", "8080:80", "--label", "note=<b>bold</b>")
+        cls.node.create("web", "--replicas", "1", "--publish", "8080:80", "--label", SHOWN_LABEL + "=<b>bold</b>")
         cls.node.wait_running("web", 1)
         cls.browser = Browser(cls.node)
         cls.addClassCleanup(cls.browser.close)
@@ -111,7 +112,7 @@ class ConsoleTest(ConsoleCase):
         self.browser.open(f"http://{ADDRESS}/#/compare?from={created}")
         self.shows("Compare two moments")
         self.node.docker("service", "update", "--detach", "--cap-add", "SYS_ADMIN", "--env-add", "PASSWORD=s3cret-2",
-                         "--label-add", "note=<i>text</i>", "idle")
+                         "--label-add", SHOWN_LABEL + "=<i>text</i>", "idle")
         self.shows("cap_add[CAP_SYS_ADMIN]", "restarts tasks", "root (uid 0)", "env[PASSWORD]", "<i>text</i>")
         self.assertNotIn("s3cret", self.browser.text())
         self.assert_no_complaints()
