@@ -187,6 +187,7 @@ constexpr auto kHarmlessLabels = std::to_array<std::string_view>({
     "com.docker.stack.namespace",
     "com.docker.swarm.predefined",
     "skein.backup.skip",
+    "skein.balancer",
     "skein.canary",
     "skein.canary.low-traffic",
     "skein.canary.max-errors",
