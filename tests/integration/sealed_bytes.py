@@ -39,12 +39,13 @@ def _unpacked(plain: bytes) -> bytes:
     return ctypes.string_at(UNPACKED, size) if size > 0 else b""
 
 
-def _files(root: str) -> Iterator[tuple[str, bytes]]:
+def files(root: str) -> Iterator[tuple[str, bytes]]:
+    """Names and contents, without what is mounted there."""
     for folder, folders, names in os.walk(root):
         folders[:] = [name for name in folders if not os.path.ismount(os.path.join(folder, name))]
         for path in (os.path.join(folder, name) for name in names):
             try:
-                if os.path.isfile(path) and not os.path.islink(path):
+                if os.path.isfile(path) and not os.path.islink(path) and os.stat(path).st_size > 0:
                     with open(path, "rb") as file:
                         yield os.path.relpath(path, root), file.read()
             except FileNotFoundError:
@@ -56,7 +57,7 @@ def find(root: str, text: bytes) -> dict[str, set[bytes]]:
     with open(root + "/swarm/data.key", "rb") as file:
         key = algorithms.AES(file.read())
     found: dict[str, set[bytes]] = {}
-    for name, data in _files(root):
+    for name, data in files(root):
         if text in data:
             found[name] = {text}
         for sealed in _sealed_values(data) if name.startswith("swarm/") else ():
@@ -74,4 +75,4 @@ def find(root: str, text: bytes) -> dict[str, set[bytes]]:
 def remains(root: str, found: dict[str, set[bytes]]) -> list[str]:
     """The files that still have any of these bytes, even without what came before them."""
     pieces = set().union(*found.values())
-    return [name for name, data in _files(root) if any(piece in data for piece in pieces)]
+    return [name for name, data in files(root) if any(piece in data for piece in pieces)]

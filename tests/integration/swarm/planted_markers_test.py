@@ -7,7 +7,6 @@ import json
 import os
 import re
 import socket
-import subprocess
 import tarfile
 import unittest
 
@@ -25,15 +24,17 @@ OF_IDLE = {"command", "user", "sysctl", "selinux", "volumelabel", "volumeopt", "
 IN_LOG_ONLY = {"program", "runprogram", "refusal", "error", "crash"}
 OF_OTHER_OBJECTS = {"nodelabel", "networklabel", "networkopt", "secretlabel"}  # hidden, but no erasure names them
 PAYLOADS = {"secret", "login"}  # in no record
+ALL = sorted(OF_RUNNING | OF_IDLE | IN_LOG_ONLY | OF_OTHER_OBJECTS | PAYLOADS | {"rotated", "early", "ended", "later"},
+             reverse=True)  # "secretlabel" before "secret"
 
 
 def markers_in(text):
-    return set(re.findall(r"m4rk([a-z]+)", reader_views.with_claims_decoded(text)))
+    return set(re.findall("m4rk(%s|)" % "|".join(ALL), reader_views.with_claims_decoded(text)))
 
 
-def markers_in_files(*paths):
-    return markers_in(subprocess.run(["grep", "-rhoa", "-D", "skip", "m4rk[a-z]*", *paths], capture_output=True,
-                                     text=True, check=False).stdout)
+def markers_in_files(*roots):
+    return {place for root in roots for _, data in sealed_bytes.files(root) if b"m4rk" in data
+            for place in markers_in(data.decode(errors="replace"))}
 
 
 def printing(place):
@@ -146,9 +147,10 @@ class PlantedMarkersTest(MarkerCase):
     def unpacked_backup(self, name):
         folder = os.path.join(self.manager.home, name)
         self.manager.skein("backup", folder + ".backup")
-        self.assertEqual(markers_in_files(folder + ".backup"), set())
+        with open(folder + ".backup", "rb") as file:
+            self.assertNotIn(b"m4rk", file.read())
         with tarfile.open(fileobj=io.BytesIO(sealed_backup.unsealed(folder + ".backup"))) as tar:
-            tar.extractall(folder)
+            tar.extractall(folder + "/swarm")
         return folder
 
     def test_markers_reach_no_reader_and_an_erasure_leaves_none(self):
