@@ -31,7 +31,9 @@ std::int64_t first_ns(const ServiceSpec& spec) {
 std::int64_t after_ns(const ServiceSpec& spec, const Task& ended) {
   const bool ran_well =
       ended.running_since_ns() != 0 && ended.status().at_ns() - ended.running_since_ns() >= kGoodRunNs;
-  if (!backs_off(spec) || ran_well) return first_ns(spec);
+  const TaskState state = ended.status().state();
+  const bool was_stopped = state == TASK_SHUTDOWN || (ended.desired() == TASK_SHUTDOWN && !is_terminal(state));
+  if (!backs_off(spec) || ran_well || was_stopped) return first_ns(spec);
   return std::clamp(2 * wait_before_ns(ended), kDefaultNs, kLongestNs);
 }
 

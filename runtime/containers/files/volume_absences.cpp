@@ -88,8 +88,8 @@ Result<void> VolumeAbsences::check(const VolumeOnNode& home, bool exists) const 
   if (!is_from_backup(home)) return {};
   if (!exists)
     return refusal(
-        "is not on this node, which was restored from a backup without plain volumes; to fill it, scale the "
-        "service to 0 first");
+        "is not on this node, which was restored from a backup without plain volumes; to fill it, type "
+        "`skein volume restore --from-backup`, or scale the service to 0 and copy the files");
   write("/had", home.name, {});
   return {};
 }

@@ -25,6 +25,16 @@ TEST(RestartDelay, DoublesUpToFiveMinutesUntilATaskHasRunForOne) {
   EXPECT_EQ(next_wait_s({}, 300, 60), 5);
 }
 
+TEST(RestartDelay, BeginsAnewAfterATaskThatTheClusterHasStopped) {
+  Task waiting;
+  waiting.set_start_not_before_ns(160 * kSecondNs);
+  waiting.set_desired(TASK_SHUTDOWN);
+  for (const auto& [state, wait_s] : {std::pair{TASK_READY, 5}, {TASK_SHUTDOWN, 5}, {TASK_FAILED, 300}}) {
+    waiting.mutable_status()->set_state(state);
+    EXPECT_EQ(restart_delay::after_ns({}, waiting), wait_s * kSecondNs);
+  }
+}
+
 TEST(RestartDelay, IsFixedIfTheServiceNamesOne) {
   ServiceSpec spec;
   for (const std::int64_t named : {0, 4, 3600}) {
