@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "events/base/files.h"
+#include "events/domain/old_copies.h"
 #include "events/domain/spec/ways_out.h"
 #include "runtime/containers/files/volumes.h"
 #include "runtime/volumes/pools/pool_file.h"
@@ -45,11 +46,12 @@ std::uint64_t noted_drill(const std::string& swarm_folder) {
 }
 
 void clear_up_drill(const std::string& data_root, const std::string& swarm_folder, Volumes& volumes) {
-  for (const Volume& volume : volumes.list())
-    if (const Result<void> removed =
-            volume.name.ends_with(service::kDrillSuffix) ? volumes.remove(volume.name) : Result<void>{};
-        !removed)
+  for (const Volume& volume : volumes.list()) {
+    const std::optional<old_copies::Origin> origin = old_copies::origin_of(volume.name);
+    if (!(origin ? origin->volume : volume.name).ends_with(service::kDrillSuffix)) continue;
+    if (const Result<void> removed = volumes.remove(volume.name); !removed)
       spdlog::warn("volumes: a volume of the drill stays error={:?}", removed.refusal().text);
+  }
   const std::optional<std::string> ids = read_file(swarm_folder + kPoolsBeforeDrill);
   if (!ids) return;
   const std::string folder = pools::folder_in(data_root);
