@@ -196,7 +196,7 @@ TEST_F(ErasureTest, TheCurrentSpecAndItsTasksStayAndARollbackToErasedValuesIsRef
   const ServiceSpec erased = service("db")->previous_spec();
   EXPECT_THAT(gateway.submit(update_of("db", [&](ServiceSpec& spec) { spec = erased; }), {}).text(),
               HasSubstr("were erased"));
-  EXPECT_TRUE(erase("db").logged().empty());
+  EXPECT_EQ(erase("db").services(0).specs(), 0U);
   expect_everywhere({"<old>"}, {"<new>"});
 }
 
