@@ -68,7 +68,6 @@ class AccessReportsTest : public testing::Test {
 };
 
 TEST_F(AccessReportsTest, AreLoggedInTheNameOfThePersonAndOfTheNodeThatSaysSo) {
-  const std::string digest = node.state_digest();
   report("r1", 1, 7);
   const auto records = records_with(Event::kAccessLogged);
   ASSERT_EQ(records.size(), 1U);
@@ -80,6 +79,9 @@ TEST_F(AccessReportsTest, AreLoggedInTheNameOfThePersonAndOfTheNodeThatSaysSo) {
   EXPECT_EQ(origin.command_id(), "") << "it pushes no command out of the memory";
   EXPECT_TRUE(records[0]->events(0).ignorable());
   EXPECT_EQ(feed.answered, std::vector<std::string>{"r1"});
+  const std::string digest = node.state_digest();  // with the key that the first program has needed
+  report("r2", 1, 7);
+  EXPECT_EQ(records_with(Event::kAccessLogged).size(), 2U);
   EXPECT_EQ(node.state_digest(), digest);
 }
 
