@@ -80,7 +80,7 @@ TEST_F(AccessReportsTest, AreLoggedInTheNameOfThePersonAndOfTheNodeThatSaysSo) {
   EXPECT_TRUE(records[0]->events(0).ignorable());
   EXPECT_EQ(feed.answered, std::vector<std::string>{"r1"});
   const std::string digest = node.state_digest();  // with the key that the first program has needed
-  report("r2", 1, 7);
+  report("r2", 1, 8);
   EXPECT_EQ(records_with(Event::kAccessLogged).size(), 2U);
   EXPECT_EQ(node.state_digest(), digest);
 }
