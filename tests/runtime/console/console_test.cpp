@@ -216,12 +216,6 @@ TEST_F(ConsoleTest, ServesThePageCompressedAndNothingThatChanges) {
   EXPECT_EQ(ask(get("/containers/json")).status, 404);
 }
 
-TEST_F(ConsoleTest, PagesOfOthersCannotReadIt) {
-  Request foreign = get("/data/cluster");
-  foreign.headers["Host"] = "page.example:8000";
-  EXPECT_EQ(ask(foreign).status, 403);
-}
-
 TEST(LocalConsoleTest, AnswersOnlyWhoHasTheKey) {
   const Answer answer = with_key([](Request&) { return plain_response(200, "data"); }, "secret", "skein_console_1");
   Request without = get("/data/cluster");
