@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "events/domain/settings.h"
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/spec/volume_options.h"
@@ -96,6 +97,12 @@ std::vector<AccessObject> volume_in_cluster(const std::string& name, const View&
 
 std::vector<AccessObject> objects_used_by(const Command& command, const View& view) {
   if (command.has_create_service()) return objects_of_spec(command.create_service().spec(), view);
+  if (const ChangeSetting& setting = command.change_setting(); command.has_change_setting()) {
+    const bool is_secret = setting.name() == settings::kBackupSecret || setting.name() == settings::kAcmeBinding;
+    const FilePtr file =
+        is_secret || setting.name() == settings::kAcmeRoots ? file_of(view, is_secret, {}, setting.value()) : nullptr;
+    return file ? UsedObjects{used_object(is_secret ? "secret" : "config", setting.value(), file)} : UsedObjects{};
+  }
   if (command.has_create_volume()) {
     const Result<volume::Options> options = volume::parse_options(command.create_volume().spec().options());
     return options && !options->from_volume.empty() ? volume_in_cluster(options->from_volume, view) : UsedObjects{};

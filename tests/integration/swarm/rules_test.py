@@ -221,6 +221,7 @@ class RulesTest(unittest.TestCase):
             for flags in ("--network p-net", "--network container:p-user"):
                 self.denied("create %s %s true" % (flags, image), "network p-net")
             self.denied("network connect p-net box", "")
+            self.denied("setting set backup.secret p-secret", "secret p-secret", node.skein)
             self.denied("build --network p-net " + context, "network p-net", node.skein)
             said = node.skein("revert", "--service", "had-it", "--to", before, "--yes", status=1) + node.stderr
             self.assertIn("secret p-secret: a rule", said)
