@@ -184,6 +184,12 @@ void ContainerTable::health_answered(const std::string& task_id, HealthResult re
   if (last.size() > kHealthResultsKept) last.pop_front();
 }
 
+void ContainerTable::erase_health_output(const std::string& task_id) {
+  const MutexLock lock{mutex_};
+  if (const auto found = health_.find(task_id); found != health_.end())
+    for (HealthResult& result : found->second.last) result.output.clear();
+}
+
 ContainerRecord ContainerTable::shown(const Container& container) const {
   ContainerRecord record = container.record;
   record.image_health = container.image_health;

@@ -30,6 +30,7 @@ Result<void> CrunExecutor::Core::erase_output(const OutputErasure& order) {
 }
 
 Result<ContainerInfo> CrunExecutor::Core::erase_output_now(const std::string& task) {
+  table_.erase_health_output(task);
   const auto container = table_.get(task);
   if (!container || container->record.log_path.empty()) return ContainerInfo{};
   if (const Result<void> erased = erase_log(spooled_log_of(*container)); !erased) return erased.refusal();

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <atomic>
 #include <filesystem>
 #include <functional>
 #include <nlohmann/json.hpp>
@@ -15,6 +16,7 @@
 #include "runtime/access/access_guard.h"
 #include "runtime/access/authorization_plugins.h"
 #include "runtime/access/listener_guard.h"
+#include "runtime/api/api_context.h"
 #include "runtime/api/engine_api.h"
 #include "runtime/attempts/attempts.h"
 #include "runtime/build/unfinished_steps.h"
@@ -115,6 +117,7 @@ class Daemon {
   std::unique_ptr<SwarmNode> node_;
   std::unique_ptr<StandaloneHost> standalone_;
   std::unique_ptr<EngineApi> api_;
+  std::atomic<NodeNotices*> notices_{nullptr};  // of `api_`, which is created after `node_` has started
   std::unique_ptr<StreamApi> stream_api_;
   std::shared_ptr<TlsContext> tls_;  // null: TCP sockets have none
   ControlTunnel control_tunnel_;
@@ -258,6 +261,9 @@ Result<void> Daemon::open_components() {
   sampler_ = std::make_unique<UsageSampler>(executor_->directory(), executor_->live(), clock_, config_.data_root);
   SwarmParts parts = swarm_parts();
   parts.claims = &actors_->engine();
+  parts.on_output_erased = [this](const std::string& service_id) {
+    if (NodeNotices* const notices = notices_) notices->erase_values(service_id);
+  };
   parts.usage = std::bind_front(&UsageSampler::ask, sampler_.get());
   Result<std::unique_ptr<SwarmNode>> node = SwarmNode::open(std::move(parts), std::move(*found));
   if (!node) return node.refusal();
@@ -285,6 +291,7 @@ Result<void> Daemon::open_sockets() {
   catalog_subscription_ = executor_->directory().subscribe(
       [this](const ContainerRecord* before, const ContainerRecord* after) { catalog_->changed(before, after); });
   catalog_->read_containers();
+  notices_ = &api_->context().notices;
   stream_api_ = std::make_unique<StreamApi>(StreamApi::Options{[this] { return node_->gateway(); }, clock_});
   console_ = std::make_unique<Console>(Console::Options{
       [this] { return node_->gateway(); }, [this] { return node_->audit(); }, api_->answer(), api_->context()});

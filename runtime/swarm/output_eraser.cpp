@@ -61,6 +61,7 @@ Result<void> OutputEraser::carry_out(const OutputErasure& order) {
   describe(before);
   if (erasure::has_carried_out(before, order)) return {};
   if (Result<void> erased = parts_.executor.erase_output(order); !erased) return erased;
+  if (parts_.on_output_erased) parts_.on_output_erased(order.service_id());
   const std::uint64_t index = std::max(before.output_erased_index(), order.index());
   const std::int64_t at_ns = std::max(before.output_erased_at_ns(), order.at_ns());
   if (auto saved = replace_file(parts_.dir() + kOutputErasedFile, fmt::format("{} {}\n", index, at_ns)); !saved)

@@ -47,7 +47,8 @@ struct SwarmParts {
   std::function<Result<UniqueFd>(const wire::Connect&)> connect = {};
   // Answers a serialised UsageRequest with a serialised NodeUsage, on another thread. Does not block.
   std::function<void(const std::string& request, std::function<void(std::string)> answer)> usage = {};
-  ClaimRegistry* claims = nullptr;  // null: images do not expire
+  ClaimRegistry* claims = nullptr;                                           // null: images do not expire
+  std::function<void(const std::string& service_id)> on_output_erased = {};  // any thread; may be empty
 
   std::string dir() const { return settings.data_root + "/swarm"; }
 };

@@ -1,7 +1,12 @@
 #include "runtime/api/streams/node_notices.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <utility>
+
+#include "events/domain/value_fields.h"
+#include "events/domain/values.h"
 
 namespace skein {
 
@@ -16,6 +21,23 @@ void NodeNotices::notify(Notice notice) {
     }
   }
   grown_.notify_all();
+}
+
+void NodeNotices::erase_values(const std::string& service_id) {
+  const auto is_label = [](const auto& attribute) {
+    const std::string& key = attribute.first;
+    return !key.starts_with("com.docker.swarm.") && !is_harmless_label(key) && key != "name" && key != "image" &&
+           key != "exitCode" && key != "execID" && key != "signal";
+  };
+  const MutexLock lock{mutex_};
+  for (Notice& notice : kept_) {
+    const auto service = notice.attributes.find("com.docker.swarm.service.id");
+    if (service == notice.attributes.end() || service->second != service_id) continue;
+    std::erase_if(notice.attributes, is_label);
+    if (const std::size_t colon = notice.action.find(':');
+        notice.action.starts_with("exec_") && colon != std::string::npos)
+      notice.action = fmt::format("{}: {}", notice.action.substr(0, colon), kErasedValue);
+  }
 }
 
 NodeNotices::Place NodeNotices::end() const {

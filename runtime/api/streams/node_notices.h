@@ -19,6 +19,8 @@ class NodeNotices {
   static constexpr std::size_t kKept = 1000;
 
   void notify(Notice notice);
+  // Removes the labels and the commands of `exec` from the notices about that service's containers.
+  void erase_values(const std::string& service_id);
 
   // A reader's position: the number of notices before it.
   struct Place {

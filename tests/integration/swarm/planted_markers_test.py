@@ -211,6 +211,28 @@ class ErasedOutputTest(MarkerCase):
         wait_until(lambda: "m4rklater" in manager.docker("service", "logs", "web", status=None), worker.log)
         self.assertEqual(manager.wait_running("web", 1)[0]["ID"], task["ID"])
 
+    def test_events_and_answers_of_health_checks_are_erased_from_the_nodes_memory(self):
+        self.start()
+        manager, worker = self.manager, self.worker
+        self.create("web", "--container-label", "a=m4rkcontainerlabel", "--stop-grace-period", "0s", shell_image.NAME,
+                    "sleep", "1000")
+        self.create("sick", "--restart-condition", "none", "--stop-grace-period", "0s", "--health-interval", "100ms",
+                    "--health-cmd", printing("health") + "; exit 1", shell_image.NAME, "sleep", "1000")
+        task, = manager.wait_running("web", 1)
+        worker.docker("exec", task["Status"]["ContainerStatus"]["ContainerID"], "echo", "m4rkprogram")
+        wait_until(lambda: "Failed" in manager.docker("service", "ps", "sick"), worker.log)
+
+        def shown():
+            sick = worker.docker("ps", "-aq", "-f", "name=sick").split()
+            return markers_in(worker.docker("events", "--since", "1h", "--until", "0s") +
+                              "".join(worker.docker("inspect", "-f", "{{json .State}}", each) for each in sick))
+        self.assertEqual(shown(), {"containerlabel", "program", "health"})
+        manager.docker("service", "rm", "web")
+        wait_until(lambda: not worker.docker("ps", "-aq", "-f", "name=web"), "its container is gone")
+        manager.skein("log", "erase", "--service", "web", "--yes")
+        manager.skein("log", "erase", "--service", "sick", "--only-output", "--yes")
+        self.assertEqual(shown(), set())
+
     def test_the_status_is_1_while_a_container_has_an_erased_error(self):
         self.start()
         manager = self.manager

@@ -73,11 +73,12 @@ void print_service_erasure(Terminal& console, const ServiceErasure& service) {
   line(!service.kept_tasks().empty(), "CANNOT",
        "remove the containers of ended tasks that the service still needs" +
            erase_list(service.kept_tasks(), kEraseIdChars) +
-           "; replace them with \"service update --force\", or remove the service");
+           "; wait for an update to end, replace them with \"service update --force\", or remove the service");
   line(service.in_use() > 0, "CANNOT",
        "erase " + erase_count(service.in_use(), "spec") + " of tasks that have not ended" +
            erase_list(service.running_tasks(), kEraseIdChars) +
-           "; try again when the update has ended, after \"service update --force\", or when their node is removed");
+           "; try again when the update has ended, after \"service update --force\", or when their node is back or "
+           "removed");
   line(service.not_hidden() > 0, "CANNOT",
        fmt::format("erase all values in {} written with an earlier release, or with values.hide off (the last is {}): "
                    "proofs cover "
