@@ -11,7 +11,8 @@
 namespace skein {
 
 // `objects`: names and ids. A container's id may be shortened to 12 digits. Adds a report without a service's id, if
-// there is such an access.
-Result<void> plan_access_erasure(const ErasureSource& source, const std::set<std::string>& objects, ErasurePlan& plan);
+// there is such an access. not_found: the log has no access to one of `typed`, which are among the objects.
+Result<void> plan_access_erasure(const ErasureSource& source, const std::set<std::string>& objects,
+                                 std::set<std::string> typed, ErasurePlan& plan);
 
 }  // namespace skein

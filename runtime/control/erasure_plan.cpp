@@ -396,7 +396,10 @@ Result<ErasurePlan> plan_erasure(Gateway& gateway, const EraseRequest& request, 
   auto& reports = *plan.report.mutable_services();
   std::stable_sort(reports.begin(), reports.end(), [](const auto& a, const auto& b) { return a.name() < b.name(); });
   accessed.erase("");
-  if (auto read = accessed.empty() ? Result<void>{} : plan_access_erasure(source, accessed, plan); !read)
+  if (auto read = accessed.empty() ? Result<void>{}
+                                   : plan_access_erasure(source, accessed,
+                                                         {request.accesses().begin(), request.accesses().end()}, plan);
+      !read)
     return read.refusal();
   report_erasing_managers(gateway, plan.report);
   return plan;

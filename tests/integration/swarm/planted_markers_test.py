@@ -170,6 +170,8 @@ class PlantedMarkersTest(MarkerCase):
         manager.docker("service", "rm", "app", "crash", "broken", "idle")
         wait_until(lambda: not worker.docker("ps", "-aq") and not manager.get("/v1.44/tasks"), worker.log)
         self.assertEqual(markers_in_files(worker.data_root), {"output", "crash"})
+        manager.skein("log", "erase", "--access", "aloen", "--yes", status=1)
+        self.assertIn("the log has no access to aloen", manager.stderr)
         worker.kill()
         erase = ("log", "erase", "--stack", "shop", "--access", "alone", "--yes")
         manager.skein(*erase, "--wait", "3s", status=1)
