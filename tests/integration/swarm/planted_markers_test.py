@@ -8,6 +8,7 @@ import os
 import re
 import socket
 import tarfile
+import time
 import unittest
 
 import certificates
@@ -226,7 +227,7 @@ class ErasedOutputTest(MarkerCase):
 
         def shown():
             sick = worker.docker("ps", "-aq", "-f", "name=sick").split()
-            return markers_in(worker.docker("events", "--since", "1h", "--until", "0s") +
+            return markers_in(worker.docker("events", "--since", "1h", "--until", "%f" % time.time()) +
                               "".join(worker.docker("inspect", "-f", "{{json .State}}", each) for each in sick))
         self.assertEqual(shown(), {"containerlabel", "program", "health"})
         manager.docker("service", "rm", "web")
