@@ -112,6 +112,8 @@ class BrokersTest(unittest.TestCase):
             cls.node.docker("service", "update", "-d", "--label-add", "x=y", "shipped%d" % number)
         cls.other = cls.lab.daemon("other").start()
         cls.other.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
+        for node in (cls.node, cls.other):  # so that what is shipped equals what root reads
+            node.skein("setting", "set", "values.hide", "off")
         container = {"Image": "skein/whoami:1", "Labels": {"v%d" % number: "x" * 4000 for number in range(200)}}
         status, answer = cls.other.http("POST", "/v1.44/services/create", {
             "Name": "large", "Labels": {"l%d" % number: "x" * 4000 for number in range(100)},
