@@ -124,18 +124,19 @@ class FormerOwnerTest(ClusterCase):
         use_repository(self.manager, "right", "RESTIC_REPOSITORY=" + self.manager.home + "/repository")
         self.manager.skein("backup", "--now")
         first = self.owner()
-        restic = pathlib.Path(first.home, "restic")
-        restic.write_text("#!/bin/sh\nkill -KILL $(cat $0.daemon)\n", encoding="ascii")
+        restic = pathlib.Path(self.manager.home, "restic")  # the leader runs it for the worker
+        restic.write_text("#!/bin/sh\nrm $0; kill -KILL %d\n" % first.process.pid, encoding="ascii")
         restic.chmod(0o755)
-        first.stop()
-        first.wrapper = ["env", "PATH=%s:%s" % (first.home, os.environ["PATH"])]
-        restic.with_suffix(".daemon").write_text(str(first.start().process.pid), encoding="ascii")
-        wait_until(lambda: self.manager.nodes()[first.name][0] == "Ready", self.shown)
+        self.manager.stop()
+        self.manager.wrapper = ["env", "PATH=%s:%s" % (self.manager.home, os.environ["PATH"])]
+        self.manager.start()
+        wait_until(lambda: self.manager.http("GET", "/v1.44/nodes")[0] == 200, self.manager.log)
+        wait_until(lambda: {row[0] for row in self.manager.nodes().values()} == {"Ready"}, self.shown)
+        self.has_standby()
         self.manager.skein("volume", "restore", "db", "--from-backup", "--backup", "deadbeef", "--yes", status=1)
         self.assertIn(first.name + " is down; the restore continues", self.manager.stderr)
         wait_until(lambda: "deadbeef" in self.manager.skein("volume", "ls"), self.shown, 60)
         first.process.wait()
-        first.wrapper = []
         first.start()
         self.assertEqual(self.inside("db", "db", "cat /db/rows"), "kept")
 
