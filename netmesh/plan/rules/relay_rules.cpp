@@ -57,9 +57,10 @@ void add_match(RelayRule& rule, const RuleOption& option, const std::vector<std:
   const std::string &name = option.name, value = option.value();
   const std::string text = fmt::format("{}{} {} ", option.is_negated ? "! " : "", name, value);
   const auto holds = [&](bool for_the_client) { rule.may_match &= for_the_client != option.is_negated; };
-  if (is_one_of(name, {"-s", "--src-range", "--ctorigsrc"}) || (name == "--match-set" && value == "src")) {
-    holds(false);
-  } else if (name == "-p" && value == "icmp") {
+  const bool names_client =
+      is_one_of(name, {"-s", "--src-range", "--ctorigsrc"}) || (name == "--match-set" && value == "src");
+  const bool is_limit = is_one_of(name, {"--connlimit-above", "--hashlimit-above", "--hitcount"});  // closes no port
+  if (names_client || is_limit || (name == "-p" && value == "icmp")) {
     holds(false);
   } else if (is_one_of(name, {"-i", "-p"})) {
     rule.matches += text;
@@ -72,8 +73,6 @@ void add_match(RelayRule& rule, const RuleOption& option, const std::vector<std:
   } else if (name == "-d" && !option.is_negated) {
     holds(value.starts_with("10.") || value.starts_with("172.") || value.starts_with("192.168."));
     rule.has_doubts = true;
-  } else if (is_one_of(name, {"--connlimit-above", "--hashlimit-above", "--hitcount"})) {
-    holds(false);  // a limit closes no port
   } else if (!is_one_of(name, {"-m", "--comment"})) {
     rule.has_doubts = true;
   }

@@ -51,7 +51,7 @@ Result<void> run_with_tar(ProcessSpec tar, const std::function<Result<void>(int 
   const Result<pid_t> pid = spawn(tar);
   if (!pid) return pid.refusal();
   its.reset();
-  const Result<void> done = other_end(ours.get());
+  Result<void> done = other_end(ours.get());
   ours.reset();
   if (wait_for(*pid) == 0) return done;
   ::lseek(errors.get(), 0, SEEK_SET);

@@ -8,6 +8,7 @@
 #include <iostream>
 #include <string_view>
 
+#include "events/domain/volume.h"
 #include "tests/sim/volumes/volume_cluster.h"
 
 namespace skein::sim {
