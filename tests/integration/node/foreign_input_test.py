@@ -91,6 +91,19 @@ class ForeignInputTest(OneNodeTest):
 
     # ---- JSON ----
 
+    def test_a_link_at_dev_leads_no_device_to_the_node(self):
+        node = self.node
+        outside, path = node.home + "/outside", node.home + "/linked.tar"
+        os.mkdir(outside)
+        with open(path, "wb") as file:
+            file.write(archive({}, [("dev", outside)]))
+        with tarfile.open(path, "a") as tar:
+            tar.add(shell_image.BUSYBOX, "busybox")
+        node.docker("import", path, "linked")
+        self.assertEqual(node.docker("run", "--rm", "linked", "/busybox", "stat", "-c", "%F", "/dev", "/dev/null"),
+                         "directory\ncharacter special file")
+        self.assertEqual(os.listdir(outside), [])
+
     def test_load_takes_100_levels(self):
         self.assertIn("Loaded image: nested:1", self.load(nested(100), "nested:1"))
         self.node.docker("inspect", "nested:1")
