@@ -230,6 +230,7 @@ class RevertTest(unittest.TestCase):
         wait_until(lambda: [task for task in node.tasks("shop_db") if "swordfish" in json.dumps(task)], "the old spec")
         self.assertEqual(self.key_in_container(node, node), "first key")
 
+        wait_until(lambda: node.get("/services/shop_db")["UpdateStatus"]["State"] == "completed", "the update ends")
         node.skein("log", "erase", "--service", "shop_db", "--yes")
         node.skein("revert", "--stack", "shop", "--yes", status=1)
         self.assertRegex(node.stderr, "cannot update service shop_db: .*erased")
