@@ -1,6 +1,7 @@
 // The steps that give a pool its writable data. That gets its name only when it is complete and on the disk.
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
@@ -19,13 +20,15 @@ Result<void> rename_and_flush(const std::string& from, const std::string& to) {
 }
 
 // btrfs frees a deleted subvolume in the background. Until then the pool is full: writes of tasks would fail, and the
-// leader would drop snapshots.
-void await_free_space(const PoolFile& file, std::uint64_t bytes, const Gate& gate) {
+// leader would drop snapshots. A pool without a size may shrink meanwhile.
+void await_free_space(const PoolFile& file, const PoolSpace& before, const Gate& gate) {
   constexpr int kLooksMax = 120;
   constexpr std::chrono::milliseconds kPause{500};
   for (int look = 0; look < kLooksMax; ++look) {
     const Result<PoolSpace> space = file.space();
-    if (!space || space->free_bytes >= bytes) return;
+    if (!space) return;
+    const std::uint64_t shrunk = before.total_bytes - std::min(before.total_bytes, space->total_bytes);
+    if (space->free_bytes >= (before.free_bytes - std::min(before.free_bytes, shrunk)) / 4 * 3) return;
     if (!run_programs({{"btrfs", "filesystem", "sync", file.root()}}, gate) || !gate.wait_for(kPause)) return;
   }
 }
@@ -56,7 +59,7 @@ Result<void> Pool::build_draft(const Fill& build, const std::string& final_path)
   if (built) built = flush_file_system(folder);
   if (built) built = rename_and_flush(draft, final_path);
   (void)delete_tree(folder);
-  if (!built && before) await_free_space(file_, before->free_bytes / 4 * 3, gate_);
+  if (!built && before) await_free_space(file_, *before, gate_);
   return built;
 }
 

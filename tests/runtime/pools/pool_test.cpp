@@ -193,6 +193,20 @@ TEST_F(PoolTest, ASizeThatTheDiskCannotGiveTakesNothing) {
   EXPECT_EQ(pool->contents(true)->pool_bytes, 256U * kMiB);
 }
 
+TEST_F(PoolTest, AFailedRestoreDoesNotWaitForSpaceThatWasOnlyOffered) {
+  const auto pool = active("a", 0);
+  users_ = {"db"};
+  pool->keep_space_free();
+  users_.clear();
+  const auto began = std::chrono::steady_clock::now();
+  const auto fails = [&](const std::string&) -> Result<void> {
+    pool->keep_space_free();
+    return invalid("no such backup");
+  };
+  EXPECT_THAT(outcome(pool->activate_filled(fails, 2)), HasSubstr("no such backup"));
+  EXPECT_LT(std::chrono::steady_clock::now() - began, std::chrono::minutes{1}) << "it has waited until its limit";
+}
+
 TEST_F(PoolTest, OffersTheSpareDiskOnlyWhileItIsUsed) {
   const auto pool = active("a", 0);
   const std::string image = folder_ + "/d.b.a.img";
