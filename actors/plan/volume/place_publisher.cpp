@@ -3,9 +3,9 @@
 #include <xxhash.h>
 
 #include <algorithm>
+#include <iterator>
 #include <tuple>
 #include <utility>
-#include <iterator>
 
 #include "actors/plan/service/slots.h"
 #include "events/domain/local_moves.h"
