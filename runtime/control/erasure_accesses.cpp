@@ -20,7 +20,7 @@ Result<void> plan_access_erasure(const ErasureSource& source, const std::set<std
            std::ranges::any_of(names_of(event), [&](const std::string& name) { return objects.contains(name); });
   };
   ServiceErasure report;
-  const Result<void> read = source.each_record({{type_term(Event::kAccessLogged)}}, [&](const Record& record) {
+  Result<void> read = source.each_record({{type_term(Event::kAccessLogged)}}, [&](const Record& record) {
     for (const Event& event : record.events())
       for (const std::string& name : names_of(event)) typed.erase(name);
     if (std::ranges::none_of(record.events(), is_chosen)) return;
