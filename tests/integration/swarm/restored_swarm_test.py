@@ -158,6 +158,7 @@ class RestoredSwarmTest(unittest.TestCase):
 
     def test_a_backup_of_a_damaged_log_says_so(self):
         (one,) = self.lab.swarm()
+        one.create("web", "--replicas", "0", "--env", "A=1")  # so that no later value adds the key of digests
         one.skein("backup", os.path.join(one.home, "intact"))  # all is in the database then
         for database, key, damage in ((b"log", 2, "damaged at record 2"), (b"payloads", None, "a payload cannot be")):
             file = os.path.join(one.home, database.decode())
