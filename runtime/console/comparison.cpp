@@ -6,9 +6,9 @@
 
 #include "events/base/ascii.h"
 #include "runtime/api/json/change_json.h"
-#include "runtime/control/revert/revert_request.h"
-#include "runtime/control/spec_diff.h"
-#include "runtime/control/spec_versions.h"
+#include "runtime/history/revert/revert_request.h"
+#include "runtime/history/spec_diff.h"
+#include "runtime/history/spec_versions.h"
 
 namespace skein {
 namespace {

@@ -5,7 +5,7 @@
 #include "events/views/terms.h"
 #include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
-#include "runtime/control/record_filter.h"
+#include "runtime/history/record_filter.h"
 #include "runtime/query/joins.h"
 
 namespace skein {

@@ -12,7 +12,7 @@
 namespace skein {
 
 struct EventQuestion {
-  std::vector<std::string> filters;  // in the syntax of `skein log tail` (runtime/control/record_filter.h)
+  std::vector<std::string> filters;  // in the syntax of `skein log tail` (runtime/history/record_filter.h)
   LogIndex before;                   // only records before this one; 0: all
   std::size_t records_max = 100;
 };

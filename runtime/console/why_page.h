@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "runtime/console/page_request.h"
-#include "runtime/control/why.h"
+#include "runtime/history/why.h"
 
 namespace skein {
 

@@ -10,4 +10,4 @@ add_library(skein_control_wire STATIC ${stem}.cc)
 target_compile_options(skein_control_wire PRIVATE ${skein_abseil_flags})
 target_link_libraries(skein_control_wire PUBLIC skein_proto skein::grpc)
 
-skein_library(skein_control DEPS skein_control_wire skein_grpc skein_api skein_http skein_plan skein_views)
+skein_library(skein_control DEPS skein_control_wire skein_grpc skein_history skein_http)

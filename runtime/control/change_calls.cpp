@@ -5,9 +5,9 @@
 
 #include "runtime/control/answer_pages.h"
 #include "runtime/control/control_service.h"
-#include "runtime/control/spec_diff.h"
-#include "runtime/control/spec_versions.h"
 #include "runtime/grpc/status.h"
+#include "runtime/history/spec_diff.h"
+#include "runtime/history/spec_versions.h"
 
 namespace skein {
 namespace {

@@ -84,7 +84,7 @@ class ControlService final : public AsyncControlService {
                               grpc::ServerWriter<ChangeReport>* out) override;
   grpc::Status ChangedFields(grpc::ServerContext* context, const control::ChangedFieldsRequest* request,
                              grpc::ServerWriter<ChangeReport>* out) override;
-  // In revert/revert_call.cpp.
+  // In revert_call.cpp.
   grpc::Status Revert(grpc::ServerContext* context, const RevertRequest* request,
                       grpc::ServerWriter<RevertReply>* out) override;
   grpc::Status SwarmInit(grpc::ServerContext* context, const control::SwarmInitRequest* request,

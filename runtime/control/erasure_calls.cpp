@@ -3,8 +3,8 @@
 
 #include "runtime/api/access_objects.h"
 #include "runtime/control/control_service.h"
-#include "runtime/control/erasure_plan.h"
 #include "runtime/grpc/status.h"
+#include "runtime/history/erasure_plan.h"
 
 namespace skein {
 namespace {

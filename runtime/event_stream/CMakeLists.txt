@@ -1,1 +1,1 @@
-skein_library(skein_event_stream DEPS skein_control skein_api skein_http skein_views)
+skein_library(skein_event_stream DEPS skein_history skein_api skein_http skein_views)

@@ -6,7 +6,7 @@
 
 #include "events/base/ascii.h"
 #include "events/base/nearest_word.h"
-#include "runtime/control/filter_check.h"
+#include "runtime/history/filter_check.h"
 
 namespace skein {
 namespace {

@@ -5,7 +5,7 @@
 //   last         only the newest N of the selected events
 //   follow       wait for new events
 //   filter       key=value, repeated (event_filters.h)
-//   strict       refuse filters that match nothing (runtime/control/filter_check.h)
+//   strict       refuse filters that match nothing (runtime/history/filter_check.h)
 //   heartbeat    seconds without output after which a bookmark is sent; one is also sent when a follower begins, and at
 //                the end of an answer
 //   format       json, sse, cloudevents. "Accept: text/event-stream" selects sse
@@ -18,9 +18,9 @@
 #include <vector>
 
 #include "actors/ports/gateway.h"
-#include "runtime/control/record_filter.h"
 #include "runtime/event_stream/line_batch.h"
 #include "runtime/event_stream/log_line.h"
+#include "runtime/history/record_filter.h"
 #include "runtime/http/message.h"
 
 namespace skein {

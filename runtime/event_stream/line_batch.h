@@ -13,7 +13,7 @@
 
 #include "events/base/ids.h"
 #include "events/store/event_log.h"
-#include "runtime/control/record_filter.h"
+#include "runtime/history/record_filter.h"
 #include "runtime/system/mutex.h"
 
 namespace skein {

@@ -8,7 +8,7 @@
 
 #include "events/base/text_encoding.h"
 #include "runtime/api/json/record_json.h"
-#include "runtime/control/record_filter.h"
+#include "runtime/history/record_filter.h"
 
 namespace skein {
 namespace {

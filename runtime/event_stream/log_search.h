@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "actors/ports/gateway.h"
-#include "runtime/control/record_filter.h"
 #include "runtime/event_stream/log_line.h"
+#include "runtime/history/record_filter.h"
 
 namespace skein {
 

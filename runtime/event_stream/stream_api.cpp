@@ -2,9 +2,9 @@
 
 #include "runtime/api/api_context.h"
 #include "runtime/api/reader_gateway.h"
-#include "runtime/control/filter_check.h"
 #include "runtime/event_stream/event_stream.h"
 #include "runtime/event_stream/log_schema.h"
+#include "runtime/history/filter_check.h"
 
 namespace skein {
 namespace {

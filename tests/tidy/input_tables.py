@@ -23,7 +23,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "actors/plan/placement/place_tree.cpp": {"next": "kSpreadLevelsMax"},
     "actors/plan/placement/spread_counts.cpp": dict.fromkeys(("add", "take_from_fullest", "add_crowded"),
                                                              "kSpreadLevelsMax"),
-    "runtime/control/why_narrator.cpp": {"clause room_clause": "kCausesDeep"},
+    "runtime/history/why_narrator.cpp": {"clause room_clause": "kCausesDeep"},
     "actors/plan/service/task_progress.cpp": {"go_on end": "end() sets a phase in which go_on() does not call it"},
     "runtime/wire/handshake_queue.cpp": {"start_some": "each round is a new job of the pool"},
     "runtime/volumes/pools/pool_set.cpp": {"check_space": "each round is a new job of the pool"},

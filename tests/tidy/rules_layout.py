@@ -23,85 +23,13 @@ API = ["runtime/api" + part for part in ("", "/json", "/json/containers", "/remo
 NET_PLAN = ["netmesh/plan", "netmesh/plan/rules"]
 NODE_WIRE = ["runtime/wire" + part for part in ("", "/direct", "/enroll", "/images", "/heads")]
 VOLUMES = ["runtime/volumes" + part for part in ("", "/backup", "/local", "/peers", "/pools")]
-# folder -> the folders it may include besides itself. A folder that is not here may not hold sources.
-MAY_INCLUDE = {
-    "events/base": [],
-    "events/proto": [],
-    "events/raft": WIRE + STORE,
-    "events/views": DOMAIN,
-    "events/proof": WIRE + STORE,
-    "actors/ports": EVENTS,
-    "actors/base": ACTORS,
-    # The leader's actors and a node's own never see each other: they talk by messages.
-    "actors/agent": ACTORS,
-    "actors/engine": ACTORS,
-    "actors/leader": ACTORS,
-    "actors/manager/past": ACTORS + ["actors/manager"],
-    "actors/manager/retention": ACTORS + ["actors/manager", "actors/manager/past"],
-    "actors/manager": ACTORS + ["actors/leader", "actors/manager/past", "actors/manager/retention"],
-    "actors/rehearsal": ACTORS + ["actors/manager"],
-    "actors": ACTORS + ["actors/agent", "actors/engine", "actors/manager"],
-    "netmesh/base": BASE,
-    "netmesh/dns": WIRE + ["actors/ports", "netmesh/base"] + NET_PLAN,
-    "netmesh/relay": WIRE + ["netmesh/base"] + NET_PLAN,
-    "netmesh/proxy": WIRE + ["netmesh/dns", "netmesh/relay"] + NET_PLAN,
-    "netmesh/kernel": WIRE + NET_PLAN + ["actors/plan/network", "actors/ports", "netmesh/dns", "netmesh/proxy",
-                                         "netmesh/relay"],
-    "runtime/system": BASE + ["netmesh/base"],
-    "runtime/system/http": BASE,
-    "runtime/http": BASE + ["netmesh/base"],
-    "runtime/identity": WIRE + STORE,
-    "runtime/grpc": BASE,
-    "runtime/template": BASE,
-    "runtime/entry": DOMAIN + ["actors/ports", "netmesh/plan"],
-    "runtime/catalog": WIRE + ["netmesh/base", "runtime/http"],
-    "runtime/control": EVENTS + ["actors/ports", "runtime/http", "runtime/grpc"] + IMAGES + CONTAINERS + API,
-    "runtime/console": (EVENTS + ["actors/ports", "runtime/http", "runtime/control", "runtime/control/revert"] +
-                        IMAGES + CONTAINERS + API),
-}
-MAY_INCLUDE["runtime/control"] = MAY_INCLUDE["runtime/control"] + ["actors/plan/placement", "actors/plan/service"]
-MAY_INCLUDE["runtime/access"] = MAY_INCLUDE["runtime/control"] + ["runtime/control", "actors/plan/node"]
-MAY_INCLUDE["runtime/event_stream"] = MAY_INCLUDE["runtime/control"] + ["runtime/control"]
-MAY_INCLUDE.update({folder: DOMAIN + PLAN + ["events/views", "actors/ports"] for folder in PLAN})
-MAY_INCLUDE.update({folder: DOMAIN for folder in DOMAIN if folder.startswith("events/domain")})
-MAY_INCLUDE.update({folder: DOMAIN + STORE for folder in STORE})
-MAY_INCLUDE.update({folder: WIRE + ["actors/plan/network", "actors/ports"] + NET_PLAN for folder in NET_PLAN})
-MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/grpc", "runtime/identity"] + NODE_WIRE
-                    for folder in NODE_WIRE})
-MAY_INCLUDE.update({folder: BASE + IMAGES for folder in IMAGES})
-MAY_INCLUDE.update({folder: WIRE + ["actors/ports", "runtime/template"] + IMAGES + CONTAINERS for folder in CONTAINERS})
-MAY_INCLUDE["runtime/proof"] = EVENTS + ["actors/ports", "runtime/identity"] + NODE_WIRE
-MAY_INCLUDE.update({folder: MAY_INCLUDE["runtime/proof"] + ["runtime/attempts", "runtime/grpc"] + CONTAINERS + VOLUMES
-                    for folder in VOLUMES})
-MAY_INCLUDE["runtime/swarm"] = (MAY_INCLUDE["runtime/proof"] + IMAGES + CONTAINERS + VOLUMES +
-                                ["actors", "actors/manager", "actors/plan/node", "runtime/api", "runtime/proof"])
-MAY_INCLUDE["runtime/swarm"] = MAY_INCLUDE["runtime/swarm"] + ["runtime/acme"]
-MAY_INCLUDE["runtime/acme"] = WIRE + ["actors/ports", "runtime/identity"]
-MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["events/domain/spec"]
-                    for folder in ("runtime/containers/oci", "runtime/containers/processes")})
-MAY_INCLUDE["runtime/containers/processes/stub"] = []
-MAY_INCLUDE["runtime/containers"] = MAY_INCLUDE["runtime/containers"] + ["actors/plan/network"]
-MAY_INCLUDE["runtime/containers/networks"] = (DOMAIN + STORE + ["actors", "actors/plan/network", "actors/ports",
-                                              "netmesh/kernel", "netmesh/proxy"] + NET_PLAN + IMAGES + CONTAINERS)
-MAY_INCLUDE["runtime/containers/standalone"] = (WIRE + PLAN + ["actors", "actors/ports",
-                                                               "runtime/attempts"] + NET_PLAN +
-                                                CONTAINERS + ["runtime/containers/networks"])
-MAY_INCLUDE["runtime/build"] = WIRE + ["actors/ports", "runtime/http"] + IMAGES + CONTAINERS
-MAY_INCLUDE.update({folder: EVENTS + ["actors/ports", "runtime/http", "runtime/identity", "runtime/build"] + IMAGES +
-                    CONTAINERS + API for folder in API})
-MAY_INCLUDE.update({folder: seen + ["runtime/input"] for folder, seen in MAY_INCLUDE.items()
-                    if folder.startswith("runtime/")})
-MAY_INCLUDE["runtime/input"] = BASE
-MAY_INCLUDE.update({folder: seen + ["runtime/query"] for folder, seen in MAY_INCLUDE.items() if "runtime/api" in seen})
-MAY_INCLUDE["runtime/query"] = EVENTS + ["actors/ports", "runtime/input"]
-MAY_INCLUDE["runtime/plugins"] = BASE + ["runtime/input"]
-MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/plugins"] for folder in CONTAINERS + ["runtime/access"]})
-MAY_INCLUDE["runtime/attempts"] = BASE
-MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/attempts"] for folder in IMAGES + CONTAINERS + NODE_WIRE})
-MAY_INCLUDE.update({folder: seen + ["runtime/system", "runtime/system/http"] for folder, seen in MAY_INCLUDE.items()
-                    if folder.startswith("runtime/")})
-MAY_INCLUDE["runtime/control/revert"] = MAY_INCLUDE["runtime/control"] + ["runtime/control", "actors/plan/revert"]
-SEE_ALL_BELOW = ("runtime/node", "tools", "tests")
+HISTORY = ["runtime/history", "runtime/history/revert"]
+SYSTEM = ["runtime/system", "runtime/system/http"]
+RUNTIME = BASE + SYSTEM + ["runtime/input"]  # what most of runtime/ may include
+PEERS = RUNTIME + EVENTS + NODE_WIRE + ["actors/ports", "runtime/identity"]
+FRONT_END = RUNTIME + EVENTS + IMAGES + CONTAINERS + API + ["actors/ports", "runtime/http", "runtime/query"]
+CONTAINER_PARTS = RUNTIME + WIRE + IMAGES + CONTAINERS + ["actors/ports", "runtime/attempts", "runtime/plugins",
+                                                          "runtime/template"]
 
 # `skein`: the tools see the shared folders, and of each other only what is named here. The commands see all tools.
 CLI = "tools/skein"
@@ -111,30 +39,88 @@ MACHINE = [CLI + "/machine" + part for part in ("", "/commands", "/ecs", "/local
 DOCTOR = [CLI + "/doctor", CLI + "/doctor/paths"]
 CLI_TOOLS = MACHINE + DOCTOR + [CLI + part for part in ("/archive", "/build", "/compose", "/migrate", "/rehearsal",
                                                         "/ship")]
-MAY_INCLUDE.update({
-    CLI: CLI_BASE + ["events/views", "runtime/event_stream", CLI + "/commands"] + CLI_TOOLS,
-    CLI + "/commands": CLI_BASE + CLI_TOOLS + ["events/proof", "events/views", "actors/plan/node", "runtime/images",
-                                               "runtime/event_stream", "runtime/query"],
-    CLI + "/client": CLI_BASE + IMAGES + ["events/views", "runtime/containers/files", "runtime/event_stream",
-                                          "runtime/grpc", "runtime/query"],
-    CLI + "/flags": CLI_BASE + ["runtime/event_stream", "runtime/images"],
-    CLI + "/format": CLI_BASE + ["events/views", "runtime/query", "runtime/template"],
-    CLI + "/archive": CLI_BASE + EVENTS + ["actors/manager", "actors/manager/past", "actors/manager/retention",
-                                           "actors/base", "runtime/control", "runtime/http", CLI + "/rehearsal"],
-    CLI + "/build": CLI_BASE + IMAGES + ["runtime/build", "runtime/containers/files", CLI + "/compose"],
-    CLI + "/compose": CLI_BASE,
-    CLI + "/lazy_curl": BASE,
-    CLI + "/migrate": CLI_BASE + CONTAINERS + ["runtime/api/json/containers", CLI + "/rehearsal"],
-    CLI + "/rehearsal": CLI_BASE + CONTAINERS + API + ["events/views", "actors/rehearsal", "runtime/control",
-                                                       "runtime/http", "runtime/images", "runtime/query"],
-    CLI + "/ship": CLI_BASE + ["events/store", "runtime/event_stream", "runtime/system/http"],
-})
-MAY_INCLUDE.update({folder: CLI_BASE + MACHINE + ["runtime/identity", "runtime/system/http"] for folder in MACHINE})
-MAY_INCLUDE.update({folder: CLI_BASE + DOCTOR + ["runtime/identity", "runtime/wire/enroll"] for folder in DOCTOR})
 
-MAY_INCLUDE.update({folder: MAY_INCLUDE[folder] + ["runtime/control"] for folder in CLI_SHARED[1:]})  # filters, actions
-MAY_INCLUDE[CLI] = MAY_INCLUDE[CLI] + ["runtime/proof"]
-MAY_INCLUDE[CLI + "/commands"] = MAY_INCLUDE[CLI + "/commands"] + ["runtime/proof", "runtime/volumes/backup"]
+# (folders, what they may include besides themselves). Each folder with sources has exactly one row.
+INCLUDE_TABLE = [
+    (["events/base", "events/proto", "runtime/containers/processes/stub"], []),
+    (["events/domain", "events/domain/spec", "events/views"], DOMAIN),
+    (STORE, DOMAIN + STORE),
+    (["events/proof", "events/raft"], WIRE + STORE),
+
+    (PLAN, DOMAIN + PLAN + ["events/views", "actors/ports"]),
+    (["actors/ports"], EVENTS),
+    # The leader's actors and a node's own never see each other: they talk by messages.
+    (["actors/base", "actors/agent", "actors/engine", "actors/leader"], ACTORS),
+    (["actors/manager/past"], ACTORS + ["actors/manager"]),
+    (["actors/manager/retention"], ACTORS + ["actors/manager", "actors/manager/past"]),
+    (["actors/manager"], ACTORS + ["actors/leader", "actors/manager/past", "actors/manager/retention"]),
+    (["actors/rehearsal"], ACTORS + ["actors/manager"]),
+    (["actors"], ACTORS + ["actors/agent", "actors/engine", "actors/manager"]),
+
+    (["netmesh/base"], BASE),
+    (NET_PLAN, WIRE + NET_PLAN + ["actors/plan/network", "actors/ports"]),
+    (["netmesh/dns"], WIRE + NET_PLAN + ["actors/ports", "netmesh/base"]),
+    (["netmesh/relay"], WIRE + NET_PLAN + ["netmesh/base"]),
+    (["netmesh/proxy"], WIRE + NET_PLAN + ["netmesh/dns", "netmesh/relay"]),
+    (["netmesh/kernel"], WIRE + NET_PLAN + ["actors/plan/network", "actors/ports", "netmesh/dns", "netmesh/proxy",
+                                            "netmesh/relay"]),
+
+    (["runtime/attempts", "runtime/grpc", "runtime/input", "runtime/plugins", "runtime/system/http",
+      "runtime/template"], RUNTIME),
+    (["runtime/http", "runtime/system"], RUNTIME + ["netmesh/base"]),
+    (["runtime/identity"], RUNTIME + WIRE + STORE),
+    (["runtime/acme"], RUNTIME + WIRE + ["actors/ports", "runtime/identity"]),
+    (["runtime/entry"], RUNTIME + DOMAIN + ["actors/ports", "netmesh/plan"]),
+    (["runtime/catalog"], RUNTIME + WIRE + ["netmesh/base", "runtime/http"]),
+    (IMAGES, RUNTIME + IMAGES + ["runtime/attempts"]),
+    (["runtime/containers"], CONTAINER_PARTS + ["actors/plan/network"]),
+    (["runtime/containers/drivers", "runtime/containers/files", "runtime/containers/logs"], CONTAINER_PARTS),
+    (["runtime/containers/oci", "runtime/containers/processes"], CONTAINER_PARTS + ["events/domain/spec"]),
+    (["runtime/containers/networks"], RUNTIME + DOMAIN + STORE + NET_PLAN + IMAGES + CONTAINERS + [
+        "actors", "actors/plan/network", "actors/ports", "netmesh/kernel", "netmesh/proxy"]),
+    (["runtime/containers/standalone"], RUNTIME + WIRE + PLAN + NET_PLAN + CONTAINERS + [
+        "actors", "actors/ports", "runtime/attempts", "runtime/containers/networks"]),
+    (["runtime/build"], RUNTIME + WIRE + IMAGES + CONTAINERS + ["actors/ports", "runtime/http"]),
+    (NODE_WIRE, PEERS + ["runtime/attempts", "runtime/grpc"]),
+    (["runtime/proof"], PEERS),
+    (VOLUMES, PEERS + CONTAINERS + VOLUMES + ["runtime/attempts", "runtime/grpc"]),
+    (["runtime/swarm"], PEERS + IMAGES + CONTAINERS + VOLUMES + [
+        "actors", "actors/manager", "actors/plan/node", "runtime/acme", "runtime/api", "runtime/proof",
+        "runtime/query"]),
+    (["runtime/query"], RUNTIME + EVENTS + ["actors/ports"]),
+    (API, FRONT_END + ["runtime/build", "runtime/identity"]),
+    (HISTORY, RUNTIME + EVENTS + API + HISTORY + [
+        "actors/plan/placement", "actors/plan/revert", "actors/plan/service", "actors/ports", "runtime/images",
+        "runtime/query"]),
+    (["runtime/console", "runtime/event_stream"], FRONT_END + HISTORY),
+    (["runtime/control"], FRONT_END + HISTORY + ["actors/plan/placement", "actors/plan/revert", "actors/plan/service",
+                                                 "runtime/grpc"]),
+    (["runtime/access"], FRONT_END + ["actors/plan/node", "runtime/control", "runtime/plugins"]),
+
+    ([CLI], CLI_BASE + CLI_TOOLS + [CLI + "/commands", "events/views", "runtime/event_stream", "runtime/proof"]),
+    ([CLI + "/commands"], CLI_BASE + CLI_TOOLS + [
+        "actors/plan/node", "events/proof", "events/views", "runtime/event_stream", "runtime/images", "runtime/proof",
+        "runtime/query", "runtime/volumes/backup"]),
+    ([CLI + "/client"], CLI_BASE + IMAGES + ["events/views", "runtime/containers/files", "runtime/event_stream",
+                                             "runtime/grpc", "runtime/history", "runtime/query"]),
+    ([CLI + "/flags"], CLI_BASE + ["runtime/event_stream", "runtime/history", "runtime/images"]),
+    ([CLI + "/format"], CLI_BASE + ["events/views", "runtime/control", "runtime/history", "runtime/query",
+                                    "runtime/template"]),
+    ([CLI + "/archive"], CLI_BASE + EVENTS + [
+        "actors/base", "actors/manager", "actors/manager/past", "actors/manager/retention", "runtime/control",
+        "runtime/http", CLI + "/rehearsal"]),
+    ([CLI + "/build"], CLI_BASE + IMAGES + ["runtime/build", "runtime/containers/files", CLI + "/compose"]),
+    ([CLI + "/compose"], CLI_BASE),
+    ([CLI + "/lazy_curl"], BASE),
+    ([CLI + "/migrate"], CLI_BASE + CONTAINERS + ["runtime/api/json/containers", CLI + "/rehearsal"]),
+    ([CLI + "/rehearsal"], CLI_BASE + CONTAINERS + API + [
+        "actors/rehearsal", "events/views", "runtime/control", "runtime/http", "runtime/images", "runtime/query"]),
+    ([CLI + "/ship"], CLI_BASE + ["events/store", "runtime/event_stream", "runtime/system/http"]),
+    (MACHINE, CLI_BASE + MACHINE + ["runtime/identity", "runtime/system/http"]),
+    (DOCTOR, CLI_BASE + DOCTOR + ["runtime/identity", "runtime/wire/enroll"]),
+]
+MAY_INCLUDE = {folder: seen for folders, seen in INCLUDE_TABLE for folder in folders}
+SEE_ALL_BELOW = ("runtime/node", "tools", "tests")
 
 # path prefix -> outside headers that may not be included there, and why
 CAF = (r"caf/", "CAF lives in actors/ only")

@@ -1,7 +1,7 @@
 // SegmentRecorder: makes the segments for the segment store while records are folded.
 //
 // The terms of a segment must include those of every filter that one of its events passes
-// (runtime/control/record_filter.h). If more are added, the store's database of terms needs a new name.
+// (runtime/history/record_filter.h). If more are added, the store's database of terms needs a new name.
 // Recording begins with the first record of a segment; earlier records only update the position. Costs less than a
 // microsecond for each record, and for each step one copy of the states that it changed.
 // Threads: one, the owner of the View.

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/control/revert/revert_request.h"
+#include "runtime/history/revert/revert_request.h"
 #include "tests/actors/test_swarm.h"
 
 namespace skein::test {

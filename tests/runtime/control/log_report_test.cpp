@@ -1,7 +1,7 @@
 // `log report` says when it is incomplete; a short id of a command must be unique.
 #include <gmock/gmock.h>
 
-#include "runtime/control/command_search.h"
+#include "runtime/history/command_search.h"
 #include "tests/runtime/control/control_fixture.h"
 
 namespace skein {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <deque>
 
-#include "runtime/control/why.h"
+#include "runtime/history/why.h"
 #include "tests/runtime/api/world.h"
 
 namespace skein {

@@ -1,5 +1,5 @@
 // What each filter selects; that it selects the same from any starting point; that the terms of segments hide nothing.
-#include "runtime/control/record_filter.h"
+#include "runtime/history/record_filter.h"
 
 #include <gmock/gmock.h>
 
@@ -7,7 +7,7 @@
 
 #include "actors/manager/fold_record.h"
 #include "actors/manager/past/segment_recorder.h"
-#include "runtime/control/filter_check.h"
+#include "runtime/history/filter_check.h"
 #include "tests/support/history.h"
 
 namespace skein {

@@ -1,5 +1,5 @@
 // `skein diff`, `service history` and the lines of updates in `log tail`, over logs whose authors the tests know.
-#include "runtime/control/spec_diff.h"
+#include "runtime/history/spec_diff.h"
 
 #include <gmock/gmock.h>
 
@@ -7,7 +7,7 @@
 #include <string>
 
 #include "events/domain/image_pins.h"
-#include "runtime/control/spec_versions.h"
+#include "runtime/history/spec_versions.h"
 #include "tests/runtime/control/control_fixture.h"
 
 namespace skein::spec_diff_test {

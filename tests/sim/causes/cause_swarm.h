@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/control/why.h"
+#include "runtime/history/why.h"
 #include "tests/actors/test_swarm.h"
 #include "tests/sim/causes/recorded_log.h"
 

@@ -14,7 +14,7 @@
 #include "events/domain/erasure.h"
 #include "events/domain/settings.h"
 #include "events/domain/task_state.h"
-#include "runtime/control/erasure_plan.h"
+#include "runtime/history/erasure_plan.h"
 #include "runtime/proof/snapshot_check.h"
 #include "tests/actors/test_swarm.h"
 

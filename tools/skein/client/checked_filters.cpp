@@ -4,8 +4,8 @@
 #include <string_view>
 
 #include "events/views/event_targets.h"
-#include "runtime/control/filter_check.h"
 #include "runtime/event_stream/event_filters.h"
+#include "runtime/history/filter_check.h"
 #include "tools/skein/flags/log_filters.h"
 
 namespace skein::cli {

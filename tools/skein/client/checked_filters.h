@@ -1,4 +1,4 @@
-// The filters of `log tail` and `log report`, checked against the cluster (runtime/control/filter_check.h).
+// The filters of `log tail` and `log report`, checked against the cluster (runtime/history/filter_check.h).
 #pragma once
 #include <string>
 #include <vector>

@@ -11,7 +11,7 @@
 #include "events/domain/log_retention.h"
 #include "events/domain/tags.h"
 #include "events/views/log_times.h"
-#include "runtime/control/command_search.h"
+#include "runtime/history/command_search.h"
 
 namespace skein::cli {
 namespace {

@@ -6,8 +6,8 @@
 #include <array>
 #include <string_view>
 
-#include "runtime/control/filter_check.h"
 #include "runtime/event_stream/event_filters.h"
+#include "runtime/history/filter_check.h"
 
 namespace skein::cli {
 namespace {
