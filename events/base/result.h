@@ -32,12 +32,35 @@ enum class Errc : unsigned char {
   removed = 15,             // 403  the caller was a node of the swarm and is none now: it ends its tasks
 };
 
+// Tells refusals with one Errc apart for callers, who never search the text. Frozen numbers, append-only. A detail
+// travels in an Outcome and in the HTTP header Skein-Detail, but not in a status of gRPC.
+enum class Detail : unsigned char {
+  none = 0,
+  no_such_image = 1,
+  no_such_container = 2,
+  subnet_taken = 3,
+  no_advertise_address = 4,  // the machine has none, or several
+  no_such_program = 5,       // for an exec
+  not_in_build_context = 6,
+  server_has_no_tls = 7,
+  images_missing = 8,   // the rest of the backup is stored
+  state_has_moved = 9,  // since the leader planned this
+  node_is_silent = 10,
+  // The client makes these itself.
+  no_daemon = 11,
+  bad_flag_value = 12,
+  interrupted = 13,
+};
+
 struct Refusal {
   Errc code = Errc::fault;
   std::string text;  // for people: what is wrong and what to do
+  Detail detail = Detail::none;
 };
 
-inline Refusal invalid(std::string text) { return {Errc::invalid, std::move(text)}; }
+inline Refusal invalid(std::string text, Detail detail = Detail::none) {
+  return {Errc::invalid, std::move(text), detail};
+}
 
 template <class T>
 class [[nodiscard]] Result {

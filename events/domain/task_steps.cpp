@@ -59,6 +59,7 @@ bool read_observed(std::string_view bytes, TaskStep::Observed& observed) {
   fields.int32(TaskStatus::kExitCodeFieldNumber);
   fields.flag(TaskStatus::kHasContainerFieldNumber);
   fields.flag(TaskStatus::kOomKilledFieldNumber);
+  fields.int32(TaskStatus::kReasonFieldNumber);
   return fields.at_end() && outer.at_end();
 }
 
