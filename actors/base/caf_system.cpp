@@ -6,7 +6,7 @@
 #include <caf/scheduled_actor.hpp>
 #include <caf/scheduler/coordinator.hpp>
 #include <cstddef>
-#include <string_view>
+#include <utility>
 
 #include "actors/base/run_queue.h"
 
@@ -17,13 +17,17 @@ constexpr std::chrono::milliseconds kStandbyPatience{2};
 
 unsigned ordinary_workers() { return std::clamp(std::thread::hardware_concurrency(), 2U, 8U); }
 
-// Heartbeats and the answers to commands must not wait for other actors. A leader has thousands of node actors, whose
-// steps write to sockets; while they wait, more changes gather for each write, and for each plan of a service.
+// An actor's class is in two bits of its flags, between those that CAF uses.
+constexpr int kJobClassShift = 20, kJobClassMask = 3 << kJobClassShift;
+static_assert(caf::abstract_actor::is_shutting_down_flag < 1 << kJobClassShift &&
+              kJobClassMask < caf::abstract_channel::is_abstract_actor_flag);
+
 JobClass class_of(const caf::resumable& job) {
   if (job.subtype() != caf::resumable::scheduled_actor) return JobClass::ordinary;
-  const std::string_view name = static_cast<const caf::scheduled_actor&>(job).name();
-  if (name == "log" || name == "forwarder" || name == "disk") return JobClass::urgent;
-  return name == "node" || name == "turns" ? JobClass::bulk : JobClass::ordinary;
+  const auto has = [&actor = static_cast<const caf::scheduled_actor&>(job)](JobClass kind) {
+    return actor.getf(std::to_underlying(kind) << kJobClassShift);
+  };
+  return has(JobClass::urgent) ? JobClass::urgent : has(JobClass::bulk) ? JobClass::bulk : JobClass::ordinary;
 }
 
 // CAF's interface of a scheduling policy, over one RunQueue for all workers.
@@ -67,6 +71,8 @@ SystemConfig::SystemConfig() {
   // messages in its own. Otherwise its mailbox grows until heartbeats in it count as missed.
   set("scheduler.max-throughput", std::size_t{16384});
 }
+
+void set_job_class(caf::abstract_actor& self, JobClass kind) { self.setf(std::to_underlying(kind) << kJobClassShift); }
 
 void run_blocking(caf::actor_system& system, const std::function<void()>& work) {
   RunQueuePolicy::Jobs& jobs = dynamic_cast<RunQueueScheduler&>(system.scheduler()).data().jobs;

@@ -11,7 +11,6 @@
 namespace skein {
 
 struct RouteStates {
-  std::uint64_t index = 0;  // of the record after which they hold; 0: it is not known
   std::shared_ptr<const std::vector<FoldedChange>> states;
 };
 // After each hello of a node's agent, and when its session ends.

@@ -19,9 +19,9 @@
 #include <utility>
 #include <vector>
 
-namespace skein {
+#include "actors/base/job_class.h"
 
-enum class JobClass : unsigned char { urgent, ordinary, bulk };
+namespace skein {
 
 template <class Job>
 class RunQueue {

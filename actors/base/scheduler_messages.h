@@ -23,18 +23,14 @@ struct StartOrderSeen {
   std::map<std::pair<std::string, std::uint64_t>, std::string> waits_for;  // by service and spec version; "": nothing
   std::map<std::pair<std::string, std::uint64_t>, plan::Grounds> came_up;  // for those that wait for nothing
 };
-struct ClusterChanged {
-  ClusterPtr cluster;
-};
 // The log has answered a proposal of volumes' homes, or it is time to make it again.
 struct HomesLogged {
   bool failed = false;
 };
 
-using SchedulerActor = serves<void(TaskChanged), void(NodesChanged), void(PlaceNow), void(NoAddress),
-                              void(LookAtStartOrder), void(StartOrderSeen), void(ClusterChanged),
-                              void(StateChanged<Service>), void(HomesLogged), void(StateChanged<ClusterVolume>),
-                              void(NodeKeepsVolumes), void(VolumesReported), void(Submit), void(VolumeStep)>;
+using SchedulerActor =
+    serves<void(FoldedRecords), void(PlaceNow), void(NoAddress), void(LookAtStartOrder), void(StartOrderSeen),
+           void(HomesLogged), void(NodeKeepsVolumes), void(VolumesReported), void(Submit), void(VolumeStep)>;
 
 }  // namespace skein
 
@@ -42,6 +38,4 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::PlaceNow)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NoAddress)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::LookAtStartOrder)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::StartOrderSeen)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ClusterChanged)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::HomesLogged)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::StateChanged<skein::ClusterVolume>)

@@ -76,7 +76,6 @@ class Admission {
   // ---- routes (admission_routes.cpp) ----
   // Refused: PlaceTable::check(); a secret or config of a route is missing or malformed; a node's release is too old.
   Result<void> check_routes(const std::string& service_id, const ServiceSpec& spec, const World& world) const;
-  std::vector<FoldedChange> states_for_routes() const;  // of all but services and tasks
 
   // ---- networks, secrets, configs ----
   network::NetworkFacts network_facts() const;

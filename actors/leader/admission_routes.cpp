@@ -83,16 +83,4 @@ Result<void> Admission::check_routes(const std::string& service_id, const Servic
   return able;
 }
 
-std::vector<FoldedChange> Admission::states_for_routes() const {
-  std::vector<FoldedChange> states;
-  const auto add = [&states](Aggregate kind, const std::string& id, AnyState state) {
-    states.push_back({{kind, id, false, std::move(state)}, nullptr});
-  };
-  if (cluster_) add(Aggregate::cluster, cluster_->id(), cluster_);
-  nodes_->each([&add](const NodePtr& node) { add(Aggregate::node, node->id(), node); });
-  for (const auto& [id, each] : networks_) add(Aggregate::network, id, each);
-  for (const auto& [id, each] : objects_) add(each.kind(), id, each.state());
-  return states;
-}
-
 }  // namespace skein

@@ -154,7 +154,10 @@ CertificatesActor::behavior_type certificates_behavior(CertificatesSelf self, co
   seed_certifier(*state.certifier, *args.seed);
   step_certificates(self);
   return {
-      [self](const CertificateInputs& inputs) { follow_for_certificates(self, *inputs.record); },
+      [self](const FoldedRecords& records) {
+        for (const FoldedRecordPtr& record : *records)
+          if (concerns_certificates(*record)) follow_for_certificates(self, *record);
+      },
       [self](const Submit& submit) {
         self->state.commands.push_back(submit);
         step_certificates(self);

@@ -1,7 +1,7 @@
 // The certificates actor: keeps a certificate in force for each host of a route, and talks to the authority.
 //
 // stands for   plan::Certifier, on the leader, for one term
-// receives     CertificateInputs  from leadership: a record that changes more than tasks
+// receives     FoldedRecords      of which it follows those that change more than tasks
 //              Submit             RenewCertificate and RemoveCertificate
 //              AcmeAnswered       from the port
 //              ProposalResult, CertificatesDue (its timer)
@@ -24,9 +24,6 @@ namespace skein {
 
 struct AcmeAnswer;
 
-struct CertificateInputs {
-  FoldedRecordPtr record;
-};
 struct AcmeAnswered {
   std::uint64_t ticket = 0;
   std::shared_ptr<AcmeAnswer> answer;  // the receiver's to take
@@ -35,7 +32,7 @@ struct CertificatesDue {
   std::int64_t at_ns = 0;
 };
 using CertificatesActor =
-    serves<void(CertificateInputs), void(Submit), void(AcmeAnswered), void(ProposalResult), void(CertificatesDue)>;
+    serves<void(FoldedRecords), void(Submit), void(AcmeAnswered), void(ProposalResult), void(CertificatesDue)>;
 
 struct CertificatesArgs {
   std::string node_id;  // this manager's
@@ -49,6 +46,5 @@ bool concerns_certificates(const FoldedRecord& record);
 
 }  // namespace skein
 
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::CertificateInputs)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::AcmeAnswered)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::CertificatesDue)

@@ -18,11 +18,9 @@ struct CommandParts {
   NetworksActor networks;
   std::shared_ptr<const PeerTable> table;
   std::uint64_t* last_ticket = nullptr;          // not reset between terms: a late result matches no newer proposal
-  std::function<void(const Submit&)> revert;     // passes a command to the revert actor
   std::function<void(const AskAggregate&)> ask;  // has the aggregate's actor decide
   std::function<ServiceActor(const std::string&)> service_actor;  // null if it does not exist
   std::function<void(std::function<void(const View&)>)> read;     // LeaderSeed's
-  std::function<void(const Submit&)> volumes;                     // passes a command to the scheduler
 };
 
 }  // namespace skein

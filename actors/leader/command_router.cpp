@@ -92,9 +92,6 @@ void CommandRouter::submit(const Submit& submit) {
     case Command::kRemoveSecret:
     case Command::kRemoveConfig:
       return change_file(files_, submit);
-    case Command::kBeginRevert:
-    case Command::kCancelRevert:
-      return parts_.revert(submit);
     case Command::kEraseValues:
       return erase_values(submit);
     case Command::kFinishErasure:
@@ -105,8 +102,14 @@ void CommandRouter::submit(const Submit& submit) {
       return create_token(submit);
     case Command::kRemoveAccessToken:
       return remove_token(submit);
+    case Command::kCreateVolume:
+      return create_volume(submit);
+    case Command::kReleaseVolume:
+      return release_volume(submit);
+    case Command::BODY_NOT_SET:
+      return refuse(submit, {Errc::invalid, "the command is empty"});
     default:
-      return submit_about_volumes(submit);
+      return refuse(submit, {Errc::unimplemented, "no part of the leader takes this command"});
   }
 }
 
@@ -216,17 +219,9 @@ void CommandRouter::change_tags(const Submit& submit) {
 
 // ---- volumes -------------------------------------------------------------------------------------------------------
 
-void CommandRouter::submit_about_volumes(const Submit& submit) {
-  const Command& command = *submit.command;
-  if (command.body_case() == Command::BODY_NOT_SET) return refuse(submit, {Errc::invalid, "the command is empty"});
-  if (!admission_.cluster()) return refuse(submit, {Errc::not_found, "the swarm is not initialized yet"});
-  if (command.has_release_volume()) return release_volume(submit);
-  if (command.has_create_volume()) return create_volume(submit);
-  parts_.volumes(submit);
-}
-
 // Services that own a plain volume of this name will get the new one, which can adopt the data of one node only.
 void CommandRouter::create_volume(const Submit& submit) {
+  if (!admission_.cluster()) return refuse(submit, {Errc::not_found, "the swarm is not initialized yet"});
   const CreateVolume& command = submit.command->create_volume();
   const std::string from_name = volume::options_of(command.spec().options()).from_volume;
   StatePtr<ClusterVolume> from;
@@ -247,6 +242,7 @@ void CommandRouter::create_volume(const Submit& submit) {
 }
 
 void CommandRouter::release_volume(const Submit& submit) {
+  if (!admission_.cluster()) return refuse(submit, {Errc::not_found, "the swarm is not initialized yet"});
   const std::string& node_id = submit.command->release_volume().node_id();
   const NodePtr to = admission_.nodes()->find(node_id);
   if (!node_id.empty() && !to) return refuse(submit, {Errc::not_found, "node " + node_id + " not found"});

@@ -1,10 +1,9 @@
-// CommandRouter: finds out where each command is decided.
+// CommandRouter: finds out where a command is decided that no actor of term_actors.h takes.
 //
 //   services                 ServiceCommands
 //   changes of secrets and configs: FileCommands
 //   a new object of any other kind: ObjectCreator, after its name was claimed
 //   accesses, and tokens for readers: also ObjectCreator, because no aggregate changes
-//   other commands about volumes and backups: the scheduler (volume_coordinator.h)
 //   everything else          the actor of the aggregate that changes, with the facts from the admission that it needs
 //
 // Part of the leadership actor; used on its thread only. A command is answered once, through its Submit::reply.
@@ -52,7 +51,6 @@ class CommandRouter {
   void create_token(const Submit& submit);
   void remove_token(const Submit& submit);
   void submit_to_cluster(const Submit& submit);
-  void submit_about_volumes(const Submit& submit);
   void create_volume(const Submit& submit);
   void release_volume(const Submit& submit);
   void change_tags(const Submit& submit);

@@ -10,20 +10,13 @@
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/assignment_set.h"
 #include "actors/base/origin.h"
-#include "actors/leader/catalog_actor.h"
-#include "actors/leader/networks_actor.h"
 #include "actors/leader/node_actor.h"
-#include "actors/leader/reaper_actor.h"
-#include "actors/leader/routes_actor.h"
-#include "actors/leader/scheduler_actor.h"
 #include "actors/leader/service_actor.h"
-#include "actors/leader/watch_actor.h"
 #include "actors/plan/node/swarm_news.h"
 #include "events/base/check.h"
 #include "events/base/indexed_id_map.h"
 #include "events/domain/cluster.h"
 #include "events/domain/service.h"
-#include "events/domain/spec/route_labels.h"
 #include "events/domain/stamp.h"
 #include "events/domain/tags.h"
 #include "events/domain/task.h"
@@ -57,41 +50,17 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
   index_ = args_.seed->index.value();
   if (admission_.cluster()) caf::anon_send(args_.log.actor, ValuePolicy{admission_.cluster(), term_});
   root_change_.follow(admission_.cluster(), args_.seed->nodes);
-  networks_actor_ = spawn_networks(
-      parent_, {args_.seed, args_.world, TaskRouter{args_.self}, AggregateRouter{args_.self}, args_.node_id});
+  term_actors_.emplace(TermStart{parent_, args_.node_id, args_.world, args_.log, args_.self, args_.table, args_.seed});
   images_.emplace(command_parts(), args_.seed->service_images);
   commands_.emplace(command_parts(), admission_);
-  scheduler_ = spawn_scheduler(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, networks_actor_,
-                                         args_.node_id, args_.self, args_.table->now()->epoch_began.value()});
-  reaper_ = spawn_reaper(parent_, {args_.seed, args_.world, TaskRouter{args_.self}, args_.node_id});
-  membership_ = spawn_membership(
-      parent_, {args_.node_id, admission_.nodes(), args_.table, args_.log, AggregateRouter{args_.self}});
-  turns_ = spawn_turns(parent_);
-  watch_ = spawn_watch(parent_, args_.node_id, args_.seed->nodes);
-  if (args_.world->certificates)
-    certificates_ = spawn_certificates(parent_, {args_.node_id, args_.world, args_.log, args_.seed});
-  revert_ = spawn_revert(parent_, {args_.node_id, args_.world, args_.self, read_});
-  catalog_ = spawn_catalog(parent_, {read_, args_.node_id, args_.seed->index});
   tell_nodes();
-  start_routes();
   start_services();
   start_nodes();
-  if (args_.world->certificates) start_problems();
   args_.seed.reset();
   finish_root_change(0);
 }
 
 LeaderActors::~LeaderActors() {
-  end_actor(networks_actor_);
-  end_actor(membership_);
-  end_actor(scheduler_);
-  end_actor(reaper_);
-  end_actor(watch_);
-  end_actor(revert_);
-  if (certificates_) end_actor(certificates_);
-  if (problems_) end_actor(problems_);
-  end_actor(catalog_);
-  end_actor(routes_);
   for (const auto& [id, actor] : node_actors_) end_actor(actor);
   for (const auto& [id, actor] : service_actors_) end_actor(actor);
   cluster_pool_.end();
@@ -103,39 +72,18 @@ CommandParts LeaderActors::command_parts() {
           args_.world,
           args_.log,
           args_.self,
-          networks_actor_,
+          term_actors_->handles().networks,
           args_.table,
           args_.last_ticket,
-          [this](const Submit& submit) { caf::anon_send(revert_, submit); },
           [this](const AskAggregate& asked) { ask(asked); },
           [this](const std::string& id) {
             const auto actor = service_actors_.find(id);
             return actor == service_actors_.end() ? ServiceActor{} : actor->second;
           },
-          read_,
-          [this](const Submit& submit) { caf::anon_send(scheduler_, submit); }};
+          read_};
 }
 
 // ---- starting ------------------------------------------------------------------------------------------------------
-
-void LeaderActors::start_routes() {
-  routes_ = spawn_routes(parent_, {args_.world, read_, networks_actor_, TrafficRouter{args_.self}});
-  const auto& services = args_.seed->services;
-  has_had_routes_ = std::ranges::any_of(services, [](const ServicePtr& one) { return route::has_routes(one->spec()); });
-  if (!has_had_routes_) return;
-  auto states = std::make_shared<std::vector<FoldedChange>>(admission_.states_for_routes());
-  for (const ServicePtr& service : services)
-    states->push_back({{Aggregate::service, service->id(), false, service}, {}});
-  for (const auto& [task, spec] : args_.seed->tasks)
-    states->push_back({{Aggregate::task, task->id(), false, task}, spec});
-  caf::anon_send(routes_, RouteStates{index_, std::move(states)});
-}
-
-void LeaderActors::start_problems() {
-  problems_ = spawn_problems(parent_, {args_.node_id, args_.world, args_.log, args_.seed, args_.table,
-                                       [to = scheduler_](const Submit& submit) { caf::anon_send(to, submit); },
-                                       [to = routes_](const Submit& submit) { caf::anon_send(to, submit); }});
-}
 
 void LeaderActors::start_services() {
   std::map<std::string, std::vector<std::pair<TaskPtr, SpecPtr>>> tasks;
@@ -160,9 +108,10 @@ void LeaderActors::start_service(const std::string& id, ServicePtr service,
                                         answer(have_reported(node_ids));
                                       }});
   };
-  service_actors_[id] = spawn_service(parent_, {id, std::move(service), std::move(tasks), admission_.nodes(), args_.log,
-                                                args_.world, ServiceParent{args_.self}, args_.node_id, read_,
-                                                args_.seed == nullptr, turns_, task_spares_, ask_reported});
+  service_actors_[id] =
+      spawn_service(parent_, {id, std::move(service), std::move(tasks), admission_.nodes(), args_.log, args_.world,
+                              ServiceParent{args_.self}, args_.node_id, read_, args_.seed == nullptr,
+                              term_actors_->handles().turns, task_spares_, ask_reported});
 }
 
 TaskForNode LeaderActors::for_node(const TaskPtr& task, const SpecPtr& spec, bool removed) const {
@@ -194,10 +143,11 @@ void LeaderActors::start_node(const NodePtr& node, std::vector<TaskForNode> task
   const bool hung_up = peer != nullptr && !peer->reachable && !self;
   // What the log says of it was found out by managers before --force-new-cluster.
   const bool unheard = node->revision() < peers->epoch_began.value() && !self;
+  const TermHandles& others = term_actors_->handles();
   node_actors_[node->id()] =
       spawn_node(parent_, {node, std::move(tasks), facts_, args_.restart_grace_ns, args_.log, args_.world,
-                           NodeRouter{args_.self}, networks_actor_, term_, read_, hung_up, watch_, catalog_, unheard,
-                           VolumeListener{scheduler_}, routes_, args_.self});
+                           NodeRouter{args_.self}, others.networks, term_, read_, hung_up, others.watch, others.catalog,
+                           unheard, VolumeListener{others.scheduler}, others.routes, args_.self});
   if (self) caf::anon_send(args_.agent, LookForLeader{term_});
 }
 
@@ -257,7 +207,8 @@ void LeaderActors::attend(const Attends& attends) {
 
 void LeaderActors::hear(NodeSaid said) {
   said.arrived_ns = args_.world->clock->now().ns;
-  if (problems_ && said.message->has_problems()) caf::anon_send(problems_, said);
+  if (const auto& problems = term_actors_->handles().problems; problems && said.message->has_problems())
+    caf::anon_send(problems, said);
   if (const auto node = node_actors_.find(said.node_id); node != node_actors_.end())
     caf::anon_send(node->second, std::move(said));
 }
@@ -279,7 +230,7 @@ void LeaderActors::hear(const ImageSeen& seen) {
   if (admission_.service(seen.service_id)) images_->hear(seen);
 }
 
-void LeaderActors::route(const ReadLogsOf& read) {
+void LeaderActors::forward(const ReadLogsOf& read) {
   const auto node = node_actors_.find(read.order.node_id());
   if (node != node_actors_.end()) return caf::anon_send(node->second, read);
   auto lines = std::make_shared<wire::LogLines>();
@@ -289,26 +240,15 @@ void LeaderActors::route(const ReadLogsOf& read) {
   caf::anon_send(read.reader, LogsRead{std::move(lines)});
 }
 
-void LeaderActors::route(const LogCreditFor& credit) {
+void LeaderActors::forward(const LogCreditFor& credit) {
   if (const auto node = node_actors_.find(credit.node_id); node != node_actors_.end())
     caf::anon_send(node->second, credit);
 }
 
 // ---- commands ------------------------------------------------------------------------------------------------------
 
-void LeaderActors::read_problems(const Submit& submit) {
-  if (problems_) return caf::anon_send(problems_, submit);
-  read_([submit, now = args_.world->clock->now()](const View& view) {
-    submit.reply(problems_of_view(view, *submit.command, now));
-  });
-}
-
 void LeaderActors::submit(const Submit& submit) {
-  if (submit.command->has_read_problems()) return read_problems(submit);
-  if (submit.command->has_read_route_status()) return caf::anon_send(routes_, submit);
-  if (aggregate_of(*submit.command) != Aggregate::certificate) return commands_->submit(submit);
-  if (certificates_) return caf::anon_send(certificates_, submit);
-  submit.reply(refused(submit.command->id(), {Errc::unimplemented, "a rehearsal does not change certificates"}));
+  if (!term_actors_->take(submit)) commands_->submit(submit);
 }
 
 // An actor whose service is gone may still be asked for an update that waited for virtual IPs.
@@ -359,7 +299,7 @@ void LeaderActors::passivated(const Passivated& actor) {
   object_pool_.passivated(actor);
 }
 
-void LeaderActors::offers(const ManagerOffer& offer) { caf::anon_send(membership_, offer); }
+void LeaderActors::offers(const ManagerOffer& offer) { caf::anon_send(term_actors_->handles().membership, offer); }
 
 void LeaderActors::service_gone(const ServiceGone& gone) {
   if (commands_->services().is_updating(gone.service_id)) return void(gone_services_.insert(gone.service_id));
@@ -384,20 +324,6 @@ void LeaderActors::follow(const FoldedRecord& record) {
   commands_->follow(record);
 }
 
-void LeaderActors::tell(const FoldedRecords& records) {
-  if (has_had_routes_) caf::anon_send(routes_, records);
-  if (problems_) caf::anon_send(problems_, records);
-  for (const FoldedRecordPtr& record : *records)
-    if (certificates_ && concerns_certificates(*record)) caf::anon_send(certificates_, CertificateInputs{record});
-  const auto concerns_networks = [](const FoldedChange& folded) { return !row_of(folded.change.kind).generic; };
-  const auto has_such = [&](const FoldedRecordPtr& record) {
-    return std::ranges::any_of(record->changes, concerns_networks);
-  };
-  if (!std::ranges::any_of(*records, has_such)) return;
-  caf::anon_send(networks_actor_, records);
-  caf::anon_send(catalog_, records);
-}
-
 void LeaderActors::follow(const FoldedChange& folded) {
   const Change& change = folded.change;
   const NodePtr node_before = change.kind == Aggregate::node ? admission_.nodes()->find(change.id) : nullptr;
@@ -406,8 +332,6 @@ void LeaderActors::follow(const FoldedChange& folded) {
   if (change.kind == Aggregate::node) follow_node(change, node_before);
   if (change.kind == Aggregate::service) follow_service(change);
   if (change.kind == Aggregate::task) follow_task(folded);
-  if (const auto* volume = std::get_if<StatePtr<ClusterVolume>>(&change.state))
-    caf::anon_send(scheduler_, StateChanged<ClusterVolume>{*volume, change.removed, index_});
 }
 
 // Asked more than once before it is logged, it changes nothing the second time.
@@ -429,9 +353,6 @@ void LeaderActors::follow_cluster() {
   finish_root_change(cluster->revision());
   tell_nodes();
   caf::anon_send(args_.log.actor, ValuePolicy{cluster, term_});
-  caf::anon_send(reaper_, HistoryLimit{cluster->spec().task_history_limit()});
-  caf::anon_send(scheduler_, ClusterChanged{cluster});
-  if (cluster->has_revert()) caf::anon_send(revert_, LookAtRevert{});
 }
 
 void LeaderActors::follow_node(const Change& change, const NodePtr& before) {
@@ -450,8 +371,6 @@ void LeaderActors::follow_node(const Change& change, const NodePtr& before) {
   if (before ? before->role() != node->role() || !same(before->manager(), node->manager()) : node->role() == MANAGER)
     tell_nodes();
   const NodesChanged told{admission_.nodes(), change.id, index_};
-  caf::anon_send(scheduler_, told);
-  caf::anon_send(membership_, told);
   for (const std::string& id : node_audience_.node_changed(change.id)) caf::anon_send(service_actors_.at(id), told);
 }
 
@@ -463,12 +382,6 @@ void LeaderActors::refresh_nodes(const std::string& service_id, const ServiceAct
 void LeaderActors::follow_service(const Change& change) {
   if (change.removed) images_->service_gone(change.id);
   const StateChanged<Service> told{std::get<ServicePtr>(change.state), change.removed, index_};
-  if (!has_had_routes_ && route::has_routes(told.state->spec())) {
-    has_had_routes_ = true;
-    caf::anon_send(routes_,
-                   RouteStates{0, std::make_shared<std::vector<FoldedChange>>(admission_.states_for_routes())});
-  }
-  caf::anon_send(scheduler_, told);
   node_audience_.service_is(*told.state, change.removed);
   const auto actor = service_actors_.find(change.id);
   if (actor != service_actors_.end()) {
@@ -487,8 +400,6 @@ void LeaderActors::follow_task(const FoldedChange& folded) {
     refresh_nodes(service->first, service->second);
     caf::anon_send(service->second, told);
   }
-  caf::anon_send(scheduler_, told);
-  if (!told.removed && concerns_reaper(*task)) caf::anon_send(reaper_, told);
   if (task->node_id().empty()) return;
   if (const auto node = node_actors_.find(task->node_id()); node != node_actors_.end()) {
     caf::anon_send(node->second, for_node(task, folded.spec, folded.change.removed));

@@ -1,8 +1,8 @@
 // LeaderActors: what runs on a node only while it leads, and who is told what. The leadership actor's own data: made
 // with the seed when a term opens, destroyed (and every child ended) when the lead is lost.
 //
-// Routing: one folded record goes to the service of each task it touched, the node it runs on, the scheduler, the
-// reaper and the networks actor, in that order per receiver; then the caller sends the results to the proposers.
+// A folded record goes to the service of each task that it changed, and to that task's node. Then its whole batch goes
+// to the actors of term_actors.h, and then the caller sends the results to the proposers.
 // Threads: the leadership actor's only. Errors: unknown ids are answered not_found through the ask's reply.
 #pragma once
 #include <memory>
@@ -12,22 +12,12 @@
 #include <utility>
 
 #include "actors/base/aggregate_pool.h"
-#include "actors/base/catalog_messages.h"
-#include "actors/base/network_messages.h"
 #include "actors/base/node_messages.h"
 #include "actors/base/peer_table.h"
-#include "actors/base/route_messages.h"
-#include "actors/base/scheduler_messages.h"
-#include "actors/base/watch_messages.h"
 #include "actors/leader/admission.h"
-#include "actors/leader/certificates_actor.h"
 #include "actors/leader/command_router.h"
 #include "actors/leader/image_recorder.h"
-#include "actors/leader/membership_actor.h"
-#include "actors/leader/problems_actor.h"
-#include "actors/leader/reaper_actor.h"
-#include "actors/leader/revert_actor.h"
-#include "actors/leader/turn_actor.h"
+#include "actors/leader/term_actors.h"
 #include "actors/plan/node/open_sessions.h"
 #include "actors/plan/node/root_change.h"
 #include "actors/plan/service/node_audience.h"
@@ -69,7 +59,7 @@ class LeaderActors {
   void ask(AskTask ask);
   void ask(const AskAggregate& ask);
   void follow(const FoldedRecord& record);
-  void tell(const FoldedRecords& records);  // those who want them whole, once all were followed
+  void end_batch(const FoldedRecords& records) { term_actors_->follow(records); }  // once all were followed
   void passivated(const Passivated& actor);
   void service_gone(const ServiceGone& gone);
   void offers(const ManagerOffer& offer);
@@ -80,15 +70,12 @@ class LeaderActors {
   void hear(const NodeHungUp& hung_up);
   void hear(const ImageSeen& seen);
   void hear(const TrafficCounted& counted);
-  void route(const ReadLogsOf& read);
-  void route(const LogCreditFor& credit);
+  void forward(const ReadLogsOf& read);
+  void forward(const LogCreditFor& credit);
 
  private:
   CommandParts command_parts();
   void start_nodes();
-  void start_routes();
-  void start_problems();
-  void read_problems(const Submit& submit);
   void start_services();
   void start_service(const std::string& id, ServicePtr service, std::vector<std::pair<TaskPtr, SpecPtr>> tasks);
   void start_node(const NodePtr& node, std::vector<TaskForNode> tasks);
@@ -110,23 +97,12 @@ class LeaderActors {
   Term term_;
   std::uint64_t index_ = 0;  // of the newest record that was followed
   Admission admission_;
+  std::optional<TermActors> term_actors_;  // once the log has the ValuePolicy for their proposals
   plan::RootChange root_change_;
   plan::NodeAudience node_audience_;
   plan::OpenSessions sessions_;
   std::function<void(std::function<void(const View&)>)> read_;  // the seed's
   std::shared_ptr<const SwarmFacts> facts_;                     // as the nodes were told
-  NetworksActor networks_actor_;
-  MembershipActor membership_;
-  SchedulerActor scheduler_;
-  ReaperActor reaper_;
-  WatchActor watch_;
-  TurnActor turns_;
-  CatalogActor catalog_;
-  RoutesActor routes_;
-  bool has_had_routes_ = false;  // in this term; until then the routes actor gets no records
-  RevertActor revert_;
-  CertificatesActor certificates_;  // null: the World has no ports for them
-  ProblemsActor problems_;          // null likewise: rehearsals and simulations log no problems
   IndexedIdMap<NodeActor> node_actors_;
   IndexedIdMap<ServiceActor> service_actors_;
   std::set<std::string> gone_services_;  // whose actors may still be asked (ServiceCommands::is_updating)

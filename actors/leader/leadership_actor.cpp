@@ -106,7 +106,7 @@ void follow(LeadershipSelf self, const Folded& folded) {
     state.group->follow(record);
     state.drill->follow(record);
   });
-  state.group->tell(folded.records);
+  state.group->end_batch(folded.records);
   for (std::size_t i = 0; i < folded.results.size(); ++i) {
     const Proposer& proposer = folded.proposers[i];
     const ProposalResult& result = folded.results[i].second;
@@ -150,10 +150,10 @@ LeadershipActor::behavior_type leadership(LeadershipSelf self, const LeadershipA
         if (self->state.group) self->state.group->hear(hung_up);
       },
       [self](const ReadLogsOf& read) {
-        if (self->state.group) self->state.group->route(read);
+        if (self->state.group) self->state.group->forward(read);
       },
       [self](const LogCreditFor& credit) {
-        if (self->state.group) self->state.group->route(credit);
+        if (self->state.group) self->state.group->forward(credit);
       },
       [self](const ServiceGone& gone) {
         if (self->state.group) self->state.group->service_gone(gone);

@@ -19,7 +19,7 @@
 //              nodes, services, networks, secrets and configs; state digests) to the log
 // supervised   by the root; its end ends the process
 // restarts as  Lead: everything below is rebuilt from the seed at every change of leader, so recovery is not special
-// children     membership, scheduler, reaper, networks, watch; one node actor per node; one service actor
+// children     those of term_actors.h; one node actor per node; one service actor
 //              per service, also for a removed one that still has tasks; aggregate actors for the cluster, networks,
 //              secrets and configs while something concerns them. They end with the term.
 // invariants   commands are remembered by id: a repeated one gets the first outcome, also while the first is under way

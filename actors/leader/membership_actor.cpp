@@ -134,18 +134,24 @@ void on_result(MembershipSelf self, const ProposalResult& result) {
   look_again(self, result.code == Errc::ok ? std::chrono::milliseconds{0} : kLookAgain);
 }
 
+void follow_for_membership(MembershipSelf self, const FoldedRecords& records) {
+  for (const FoldedRecordPtr& record : *records)
+    for (const auto& [change, spec] : record->changes) {
+      if (change.kind != Aggregate::node) continue;
+      note(self, std::get<NodePtr>(change.state));
+      if (change.removed) self->state.managers.erase(change.id);
+    }
+  look(self);
+}
+
 MembershipActor::behavior_type membership(MembershipSelf self, const MembershipArgs& args) {
   crash_loudly(self);
   self->state.args = args;
-  args.nodes->each([&](const NodePtr& node) { note(self, node); });
+  self->state.args.seed.reset();
+  for (const NodePtr& node : args.seed->nodes) note(self, node);
   look(self);
   return {
-      [self](const NodesChanged& changed) {
-        const NodePtr node = changed.nodes->find(changed.changed);
-        if (node) note(self, node);
-        if (!node) self->state.managers.erase(changed.changed);
-        look(self);
-      },
+      [self](const FoldedRecords& records) { follow_for_membership(self, records); },
       [self](const ManagerOffer& offer) {
         self->state.offers[offer.node_id] = offer.addr;
         look(self);

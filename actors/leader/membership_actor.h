@@ -1,7 +1,7 @@
 // The membership actor: keeps Raft's membership equal to the nodes' desired roles.
 //
 // stands for   Raft's membership, on the leader, for one term
-// receives     NodesChanged      a node's desired role or its role differs
+// receives     FoldedRecords     a node's desired role or its role differs
 //              ManagerOffer      from a node's actor: its manager half listens, or there is none
 //              MembershipTick    from itself while a step is awaited
 //              ProposalResult    of its own steps
@@ -27,11 +27,11 @@ namespace skein {
 struct MembershipTick {
   std::uint64_t generation = 0;
 };
-using MembershipActor = serves<void(NodesChanged), void(ManagerOffer), void(MembershipTick), void(ProposalResult)>;
+using MembershipActor = serves<void(FoldedRecords), void(ManagerOffer), void(MembershipTick), void(ProposalResult)>;
 
 struct MembershipArgs {
   std::string node_id;
-  std::shared_ptr<const NodeTable> nodes;
+  std::shared_ptr<const LeaderSeed> seed;
   std::shared_ptr<const PeerTable> table;
   LeadLog log;
   AggregateRouter router;

@@ -3,6 +3,7 @@
 #include <caf/local_actor.hpp>
 
 #include "actors/base/crash_loudly.h"
+#include "actors/base/job_class.h"
 #include "actors/base/origin.h"
 #include "actors/leader/node_state.h"
 #include "actors/plan/placement/evict.h"
@@ -186,6 +187,7 @@ void start(Self self, const NodeArgs& args) {
 
 FullNodeActor::behavior_type node_behavior(Self self, const NodeArgs& args) {
   crash_loudly(self);
+  set_job_class(*self, JobClass::bulk);
   start(self, args);
   return {
       [self](const Ask<Node>& ask) { self->state.writer->take(self, ask); },

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "actors/base/crash_loudly.h"
+#include "actors/base/each_record.h"
 #include "actors/base/origin.h"
 #include "actors/plan/service/retention.h"
 #include "events/base/id_map.h"
@@ -28,8 +29,8 @@ struct ReaperState {
   static inline const char* name = "reaper";
   ReaperArgs args;
   std::function<void(std::function<void(const View&)>)> read;
-  IdMap<Dirty> dirty;  // by service
-  std::int64_t history_limit = 0;
+  IdMap<Dirty> dirty;              // by service
+  std::int64_t history_limit = 5;  // until the cluster is founded
   bool queued = false;
 };
 
@@ -103,22 +104,38 @@ void look(ReaperSelf self) {
     });
 }
 
+// It ended, is to end, or takes another's place: something in its slot may no longer be shown.
+bool may_end_history(const Task& task) {
+  const bool is_successor = !task.replaces().empty() && task.status().state() <= TASK_PENDING;
+  return is_successor || !plan::wanted(task) || plan::ended(task);
+}
+
+bool is_for_reaper(const FoldedChange& folded) {
+  const auto* task = std::get_if<TaskPtr>(&folded.change.state);
+  return task != nullptr ? !folded.change.removed && may_end_history(**task) : folded.change.kind == Aggregate::cluster;
+}
+
+void follow_for_reaper(ReaperSelf self, const Change& change) {
+  if (const auto* task = std::get_if<TaskPtr>(&change.state)) return on_task(self, **task);
+  const std::int64_t limit = std::get<ClusterPtr>(change.state)->spec().task_history_limit();
+  if (std::exchange(self->state.history_limit, limit) == limit) return;
+  self->state.read([me = ReaperActor{self}](const View& view) { caf::anon_send(me, LookAtAll{view.services()}); });
+}
+
 ReaperActor::behavior_type reaper(ReaperSelf self, const ReaperArgs& args) {
   crash_loudly(self);
   self->state.args = args;
   self->state.read = args.seed->read;
-  self->state.history_limit = HistoryLimit{}.tasks;
   if (args.seed->cluster) self->state.history_limit = args.seed->cluster->spec().task_history_limit();
   for (const auto& [task, spec] : args.seed->tasks)
-    if (concerns_reaper(*task)) on_task(self, *task);
+    if (may_end_history(*task)) on_task(self, *task);
   self->state.args.seed.reset();
   return {
-      [self](const TaskChanged& changed) { on_task(self, *changed.task); },
-      [self](const HistoryLimit& limit) {
-        if (self->state.history_limit == limit.tasks) return;
-        self->state.history_limit = limit.tasks;
-        self->state.read(
-            [me = ReaperActor{self}](const View& view) { caf::anon_send(me, LookAtAll{view.services()}); });
+      [self](const FoldedRecords& records) {
+        each_record(*records, [self](const FoldedRecord& record) {
+          for (const FoldedChange& folded : record.changes)
+            if (is_for_reaper(folded)) follow_for_reaper(self, folded.change);
+        });
       },
       [self](const LookAtAll& all) {
         for (const ServicePtr& service : all.services) self->state.dirty[service->id()].all = true;
@@ -134,10 +151,7 @@ ReaperActor::behavior_type reaper(ReaperSelf self, const ReaperArgs& args) {
 
 }  // namespace
 
-bool concerns_reaper(const Task& task) {
-  const bool is_successor = !task.replaces().empty() && task.status().state() <= TASK_PENDING;
-  return is_successor || !plan::wanted(task) || plan::ended(task);
-}
+bool concerns_reaper(const FoldedRecord& record) { return std::ranges::any_of(record.changes, is_for_reaper); }
 
 ReaperActor spawn_reaper(caf::local_actor& parent, ReaperArgs args) { return parent.spawn(reaper, std::move(args)); }
 

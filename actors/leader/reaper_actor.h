@@ -1,8 +1,7 @@
 // The reaper actor: lets go of ended tasks that are no longer shown.
 //
 // stands for   the history limit, on the leader, for one term
-// receives     TaskChanged              a task that concerns it, after a record
-//              HistoryLimit             the cluster's task history limit
+// receives     FoldedRecords            tasks that concern it, and the cluster's task history limit
 //              ReapNow                  from itself, kReapDelay after the first slot became dirty
 //              ToReap, LookAtAll        from itself, by way of the view
 //              NotReaped                from itself: a task that could not be taken off yet
@@ -38,11 +37,7 @@ struct NotReaped {  // for want of room on the disk, or of a lead
 struct LookAtAll {
   std::vector<ServicePtr> services;
 };
-struct HistoryLimit {
-  std::int64_t tasks = 5;
-};
-using ReaperActor =
-    serves<void(TaskChanged), void(HistoryLimit), void(LookAtAll), void(ToReap), void(NotReaped), void(ReapNow)>;
+using ReaperActor = serves<void(FoldedRecords), void(LookAtAll), void(ToReap), void(NotReaped), void(ReapNow)>;
 
 struct ReaperArgs {
   std::shared_ptr<const LeaderSeed> seed;
@@ -51,9 +46,7 @@ struct ReaperArgs {
   std::string node_id;
 };
 
-// It ended, is to end, or takes another's place: something in its slot may no longer be shown.
-bool concerns_reaper(const Task& task);
-
+bool concerns_reaper(const FoldedRecord& record);
 ReaperActor spawn_reaper(caf::local_actor& parent, ReaperArgs args);
 
 }  // namespace skein
@@ -62,4 +55,3 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ReapNow)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::ToReap)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NotReaped)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::LookAtAll)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::HistoryLimit)

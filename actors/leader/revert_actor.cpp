@@ -227,14 +227,24 @@ void on_revert_answered(RevertSelf self, const RevertAnswered& answered) {
   read_revert(self);
 }
 
+bool leaves_a_revert(const FoldedRecordPtr& record) {
+  return std::ranges::any_of(record->changes, [](const FoldedChange& folded) {
+    const auto* cluster = std::get_if<ClusterPtr>(&folded.change.state);
+    return cluster != nullptr && (*cluster)->has_revert();
+  });
+}
+
 RevertActor::behavior_type revert_behavior(RevertSelf self, const RevertArgs& args) {
   crash_loudly(self);
   self->state.args = args;
   read_revert(self);
   return {
       [self](const Submit& submit) { take_revert_command(self, submit); },
+      [self](const FoldedRecords& records) {
+        if (std::ranges::any_of(*records, leaves_a_revert)) read_revert(self);
+      },
       [self](LookAtRevert look) {
-        if (look.timer == 0 || look.timer == self->state.timer) read_revert(self);
+        if (look.timer == self->state.timer) read_revert(self);
       },
       [self](const RevertChecked& checked) { begin_revert(self, *checked.content); },
       [self](const RevertSeen& seen) { on_revert_seen(self, *seen.content); },

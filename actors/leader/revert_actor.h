@@ -1,8 +1,9 @@
 // The revert actor: begins a revert, submits its steps one after the other, and logs its end.
 //
 // stands for   plan::next_revert_move(), on the leader, for one term
-// receives     Submit         BeginRevert and CancelRevert, from the command router
-//              LookAtRevert   from leadership, if the cluster has a revert; from itself, after a pause
+// receives     Submit         BeginRevert and CancelRevert
+//              FoldedRecords  the cluster, which may have a revert
+//              LookAtRevert   from itself, after a pause
 //              RevertChecked, RevertSeen   what it has read from the View
 //              RevertAnswered the outcome of a step, or of the revert's end
 // sends        Submit to leadership, for each step; AskAggregate for the cluster's events
@@ -24,7 +25,7 @@ class local_actor;
 namespace skein {
 
 struct LookAtRevert {
-  std::uint64_t timer = 0;  // 0: not from a timer
+  std::uint64_t timer = 0;
 };
 struct RevertChecked {
   struct Content;
@@ -38,8 +39,8 @@ struct RevertAnswered {
   Outcome outcome;
   bool of_end = false;
 };
-using RevertActor =
-    serves<void(Submit), void(LookAtRevert), void(RevertChecked), void(RevertSeen), void(RevertAnswered)>;
+using RevertActor = serves<void(Submit), void(FoldedRecords), void(LookAtRevert), void(RevertChecked), void(RevertSeen),
+                           void(RevertAnswered)>;
 
 struct RevertArgs {
   std::string node_id;  // this manager's

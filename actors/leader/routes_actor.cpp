@@ -35,6 +35,7 @@ struct RequestDrain {
 struct RoutesState {
   static inline const char* name = "routes";
   RoutesArgs args;
+  std::function<void(std::function<void(const View&)>)> read;
   std::optional<plan::RouteUpdates> updates;
   plan::EntryNodes entries;
   std::map<std::string, EntrySession> sessions;  // by node
@@ -42,6 +43,7 @@ struct RoutesState {
   std::uint64_t index = 0;   // of the newest record that was followed
   std::uint64_t number = 0;  // of the last changes
   bool tell_queued = false;
+  bool has_had_routes = false;  // in this term; until then no record changes what a node is told
 };
 
 using RoutesSelf = RoutesActor::stateful_pointer<RoutesState>;
@@ -54,19 +56,22 @@ void queue_route_changes(RoutesSelf self) {
 
 // The answer is sent by the view's thread, so it arrives before any record that is newer than it.
 void read_tasks_of(RoutesSelf self, const std::string& service_id) {
-  self->state.args.read([me = RoutesActor{self}, service_id](const View& view) {
+  self->state.read([me = RoutesActor{self}, service_id](const View& view) {
     auto states = std::make_shared<std::vector<FoldedChange>>();
     for (const TaskPtr& task : view.tasks_of_service(service_id))
       states->push_back({{Aggregate::task, task->id(), false, task}, view.spec_of(*task)});
-    if (!states->empty()) caf::anon_send(me, RouteStates{0, std::move(states)});
+    if (!states->empty()) caf::anon_send(me, RouteStates{std::move(states)});
   });
 }
 
 // True: a service has got its first route.
 bool follow_for_routes(RoutesState& state, const FoldedChange& folded) {
   const Change& change = folded.change;
-  if (const auto* service = std::get_if<ServicePtr>(&change.state))
-    return state.updates->set_service(*service, change.removed);
+  if (const auto* service = std::get_if<ServicePtr>(&change.state)) {
+    const bool is_new = state.updates->set_service(*service, change.removed);
+    state.has_had_routes |= is_new;
+    return is_new;
+  }
   if (const auto* task = std::get_if<TaskPtr>(&change.state)) {
     state.updates->set_task(*task, folded.spec, change.removed);
   } else if (const auto* cluster = std::get_if<ClusterPtr>(&change.state)) {
@@ -87,13 +92,26 @@ void on_route_records(RoutesSelf self, const FoldedRecords& records) {
     for (const FoldedChange& folded : record->changes)
       if (follow_for_routes(self->state, folded)) read_tasks_of(self, folded.change.id);
   }
-  queue_route_changes(self);
+  if (self->state.has_had_routes) queue_route_changes(self);
 }
 
 void on_route_states(RoutesSelf self, const RouteStates& told) {
-  self->state.index = std::max(self->state.index, told.index);
   for (const FoldedChange& folded : *told.states) follow_for_routes(self->state, folded);
   queue_route_changes(self);
+}
+
+void seed_routes(RoutesState& state, const LeaderSeed& seed) {
+  state.index = seed.index.value();
+  const auto follow = [&state](Aggregate kind, const std::string& id, AnyState now) {
+    follow_for_routes(state, {{kind, id, false, std::move(now)}, nullptr});
+  };
+  if (seed.cluster) follow(Aggregate::cluster, seed.cluster->id(), seed.cluster);
+  for (const NodePtr& node : seed.nodes) follow(Aggregate::node, node->id(), node);
+  for (const NetworkPtr& network : seed.networks) follow(Aggregate::network, network->id(), network);
+  for (const Object& object : seed.objects) follow(object.kind(), object.id(), object.state());
+  for (const ServicePtr& service : seed.services) follow(Aggregate::service, service->id(), service);
+  if (!state.has_had_routes) return;
+  for (const auto& [task, spec] : seed.tasks) state.updates->set_task(task, spec, false);
 }
 
 // ---- tasks that are to stop ----------------------------------------------------------------------------------------
@@ -189,7 +207,11 @@ void answer_route_status(const RoutesState& state, const Submit& submit) {
 RoutesActor::behavior_type routes_behavior(RoutesSelf self, const RoutesArgs& args) {
   crash_loudly(self);
   self->state.args = args;
+  self->state.args.seed.reset();
+  self->state.read = args.seed->read;
   self->state.updates.emplace(args.world->payload);
+  seed_routes(self->state, *args.seed);
+  if (self->state.has_had_routes) queue_route_changes(self);
   return {
       [self](const FoldedRecords& records) { on_route_records(self, records); },
       [self](const RouteStates& states) { on_route_states(self, states); },

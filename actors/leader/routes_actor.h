@@ -1,8 +1,8 @@
 // The routes actor: tells entry nodes the HTTP routes, and delays the stop of tasks that work on their requests.
 //
 // stands for   the routes of the cluster, on the leader, for one term
-// receives     RouteStates       states that no record has brought: all at the first route, or a service's tasks
-//              FoldedRecords     every record from then on
+// receives     FoldedRecords     every record
+//              RouteStates       from the View: the tasks of a service that has got its first route
 //              NodeServesRoutes  from a node actor; answered with all routes, then changes
 //              RoutesReported    likewise: what its proxy serves, and what it has counted
 //              DrainRequests     likewise: a task is to stop
@@ -13,7 +13,6 @@
 // invariants   each node gets the changes in the order of the log. Every DrainRequests is passed on, at the latest
 //              after the drain timeout of its routes
 #pragma once
-#include <functional>
 #include <memory>
 
 #include "actors/base/route_messages.h"
@@ -26,7 +25,7 @@ namespace skein {
 
 struct RoutesArgs {
   WorldPtr world;
-  std::function<void(std::function<void(const View&)>)> read;  // LeaderSeed's
+  std::shared_ptr<const LeaderSeed> seed;
   NetworksActor networks;
   TrafficRouter traffic;
 };

@@ -6,7 +6,9 @@
 #include <caf/stateful_actor.hpp>
 #include <caf/typed_event_based_actor.hpp>
 
+#include "actors/base/aggregate_writer.h"
 #include "actors/base/crash_loudly.h"
+#include "actors/base/each_record.h"
 #include "actors/base/origin.h"
 #include "actors/leader/volume_coordinator.h"
 #include "actors/plan/network/attachments.h"
@@ -37,7 +39,7 @@ struct SchedulerState {
   plan::VolumeLedger volumes{[this](std::string_view id) { return placer.node(id); }};
   std::optional<VolumeCoordinator> copied_volumes;
   plan::WaitCauses causes;
-  std::shared_ptr<const NodeTable> nodes;
+  IdMap<NodePtr> nodes;
   std::string cluster_id;
   bool logs_homes = false;                  // a proposal is under way, or a timer for the next one is armed
   IdMap<plan::WaitingTask> fresh;           // not yet tried
@@ -157,18 +159,18 @@ void on_task(SchedulerSelf self, const TaskChanged& changed) {
   if (changed.removed || task.status().state() > TASK_RUNNING) queue_again(self);   // it may have made room
 }
 
-void tell_nodes(SchedulerSelf self, const NodesChanged& changed) {
+void on_node(SchedulerSelf self, const std::string& id, const NodePtr& node) {  // null: it was removed
   SchedulerState& state = self->state;
-  const NodePtr node = changed.nodes->find(changed.changed);
-  state.causes.node_changed(std::exchange(state.nodes, changed.nodes)->find(changed.changed), node);
+  state.causes.node_changed(std::exchange(state.nodes[id], node), node);
   if (node) {
     state.placer.upsert_node(node);
   } else {
-    state.placer.remove_node(changed.changed);
-    state.sessions.erase(changed.changed);
+    state.placer.remove_node(id);
+    state.sessions.erase(id);
+    state.nodes.erase(id);
   }
-  state.volumes.node_is(changed.changed, state.placer.node(changed.changed));
-  state.copied_volumes->director().node_is(changed.changed);
+  state.volumes.node_is(id, state.placer.node(id));
+  state.copied_volumes->director().node_is(id);
   queue_again(self);
 }
 
@@ -328,7 +330,6 @@ void on_start_order(SchedulerSelf self, const StartOrderSeen& seen) {
 void start(SchedulerSelf self, const SchedulerArgs& args) {
   SchedulerState& state = self->state;
   state.args = args;
-  state.nodes = std::make_shared<const NodeTable>(args.seed->nodes);
   state.copied_volumes.emplace(
       VolumeCoordinatorParts{
           args.node_id, args.world, SchedulerActor{self}, args.leadership, args.seed->read,
@@ -341,6 +342,7 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
   for (const Object& object : args.seed->objects)
     if (const auto volume = object.as<ClusterVolume>()) state.copied_volumes->set_volume(volume, false);
   for (const NodePtr& node : args.seed->nodes) {
+    state.nodes[node->id()] = node;
     state.placer.upsert_node(node);
     state.volumes.node_is(node->id(), node.get());
     director.node_is(node->id());
@@ -370,9 +372,44 @@ void tell_director(SchedulerSelf self, const Tell& tell) {
   volumes.go_on();
 }
 
-void on_volume(SchedulerSelf self, const StateChanged<ClusterVolume>& changed) {
-  tell_director(self, [&](auto&) { self->state.copied_volumes->set_volume(changed.state, changed.removed); });
+void follow_task_to_place(SchedulerSelf self, const TaskChanged& changed) {
+  self->state.volumes.task_is(changed.task, changed.spec, changed.removed);
+  self->state.copied_volumes->director().task_is(changed.task, changed.spec, changed.removed);
+  self->state.copied_volumes->go_on();
   log_homes(self);
+  if (changed.removed || !has_begun(*changed.task)) return on_task(self, changed);
+  if (changed.task->status().state() >= TASK_STARTING) queue_order(self);  // others may wait for it
+}
+
+void follow_service_to_place(SchedulerSelf self, const ServicePtr& service, bool removed) {
+  tell_director(self, [&](auto&) { self->state.copied_volumes->set_service(service, removed); });
+  queue_order(self);  // others may wait for its update, or for its removal
+  if (!self->state.volumes.service_is(service, removed)) return;
+  log_homes(self);
+  queue_again(self);
+}
+
+void follow_for_placement(SchedulerSelf self, const FoldedChange& folded) {
+  const Change& change = folded.change;
+  if (const auto* task = std::get_if<TaskPtr>(&change.state)) {
+    follow_task_to_place(self, {*task, folded.spec, change.removed});
+  } else if (const auto* service = std::get_if<ServicePtr>(&change.state)) {
+    follow_service_to_place(self, *service, change.removed);
+  } else if (const auto* node = std::get_if<NodePtr>(&change.state)) {
+    on_node(self, change.id, change.removed ? nullptr : *node);
+    self->state.copied_volumes->go_on();
+  } else if (const auto* cluster = std::get_if<ClusterPtr>(&change.state)) {
+    on_cluster(self, *cluster);
+    self->state.copied_volumes->go_on();
+  } else if (const auto* volume = std::get_if<StatePtr<ClusterVolume>>(&change.state)) {
+    tell_director(self, [&](auto&) { self->state.copied_volumes->set_volume(*volume, change.removed); });
+    log_homes(self);
+  }
+}
+
+void take_volume_command(SchedulerState& state, const Submit& submit) {
+  if (!state.cluster_id.empty()) return state.copied_volumes->submit(submit);
+  submit.reply(refused(submit.command->id(), {Errc::not_found, "the swarm is not initialized yet"}));
 }
 
 // A pool that the log does not know delays the creation of a volume, but is no work for the director.
@@ -402,38 +439,19 @@ SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs&
   crash_loudly(self);
   start(self, args);
   return {
-      [self](const TaskChanged& changed) {
-        self->state.volumes.task_is(changed.task, changed.spec, changed.removed);
-        self->state.copied_volumes->director().task_is(changed.task, changed.spec, changed.removed);
-        self->state.copied_volumes->go_on();
-        log_homes(self);
-        if (changed.removed || !has_begun(*changed.task)) return on_task(self, changed);
-        if (changed.task->status().state() >= TASK_STARTING) queue_order(self);  // others may wait for it
-      },
-      [self](const NodesChanged& changed) {
-        tell_nodes(self, changed);
-        self->state.copied_volumes->go_on();
+      [self](const FoldedRecords& records) {
+        each_record(*records, [self](const FoldedRecord& record) {
+          for (const FoldedChange& folded : record.changes) follow_for_placement(self, folded);
+        });
       },
       [self](const PlaceNow& now) { place(self, now); },
       [self](const NoAddress& message) { on_no_address(self, message); },
       [self](LookAtStartOrder) { look_at_start_order(self); },
       [self](const StartOrderSeen& seen) { on_start_order(self, seen); },
-      [self](const ClusterChanged& changed) {
-        on_cluster(self, changed.cluster);
-        self->state.copied_volumes->go_on();
-      },
-      [self](const StateChanged<Service>& changed) {
-        tell_director(self, [&](auto&) { self->state.copied_volumes->set_service(changed.state, changed.removed); });
-        queue_order(self);  // others may wait for its update, or for its removal
-        if (!self->state.volumes.service_is(changed.state, changed.removed)) return;
-        log_homes(self);
-        queue_again(self);
-      },
       [self](HomesLogged logged) { on_homes_logged(self, logged); },
-      [self](const StateChanged<ClusterVolume>& changed) { on_volume(self, changed); },
       [self](const NodeKeepsVolumes& node) { on_session_begun(self, node); },
       [self](const VolumesReported& said) { on_volumes_reported(self, said); },
-      [self](const Submit& submit) { self->state.copied_volumes->submit(submit); },
+      [self](const Submit& submit) { take_volume_command(self->state, submit); },
       [self](const VolumeStep& step) {
         step.act();
         self->state.copied_volumes->go_on();

@@ -1,15 +1,13 @@
 // The scheduler actor: gives waiting tasks a node, and always says why not.
 //
 // stands for   placement, on the leader, for one term
-// receives     TaskChanged      every task after a record
-//              NodesChanged     the node table
+// receives     FoldedRecords    tasks, nodes, services, volumes and the cluster
 //              PlaceNow         from itself, kPlaceDelay after the first change: a batch gathers meanwhile; from the
 //                               networks actor when addresses became free
 //              NoAddress        from the networks actor: a task it was to assign is held back
 //              LookAtStartOrder, StartOrderSeen   from itself and the View, while first tasks wait for other services
-//              ClusterChanged, StateChanged<Service>   for the homes of volumes, and for who owns them
-//              HomesLogged      the outcome of its proposal of such homes
-//              StateChanged<ClusterVolume>, NodeKeepsVolumes, VolumesReported, Submit, VolumeStep
+//              HomesLogged      the outcome of its proposal of volumes' homes
+//              NodeKeepsVolumes, VolumesReported, Submit, VolumeStep
 //                               for its part that directs volumes (volume_coordinator.h)
 // sends        AskTask{assign} and AskTask{hold_back} to leadership; AssignOnNetworks to the networks actor;
 //              AskAggregate with the homes of volumes, for the cluster's actor

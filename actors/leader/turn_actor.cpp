@@ -5,6 +5,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/base/crash_loudly.h"
+#include "actors/base/job_class.h"
 
 namespace skein {
 namespace {
@@ -15,6 +16,7 @@ struct TurnState {
 
 TurnActor::behavior_type turn_behavior(TurnActor::stateful_pointer<TurnState> self) {
   crash_loudly(self);
+  set_job_class(*self, JobClass::bulk);
   return {[self](const WantTurn& wanted) { self->send(wanted.service, ReconcileNow{0}); }};
 }
 

@@ -1,5 +1,5 @@
 // The turn actor: tells service actors when to plan. It answers at once, but waits for a worker in one queue with the
-// node actors (actors/base/caf_system.cpp). So on a busy leader, one plan covers the reports of all nodes, while
+// node actors (actors/base/job_class.h). So on a busy leader, one plan covers the reports of all nodes, while
 // commands to the service do not wait for them.
 //
 // stands for   nothing; on the leader, for one term

@@ -7,6 +7,7 @@
 
 #include "actors/base/caf_system.h"
 #include "actors/base/crash_loudly.h"
+#include "actors/base/job_class.h"
 
 namespace skein {
 namespace {
@@ -17,6 +18,7 @@ struct DiskActorState {
 
 DiskActor::behavior_type disk_behavior(DiskActor::stateful_pointer<DiskActorState> self) {
   crash_loudly(self);
+  set_job_class(*self, JobClass::urgent);
   return {
       [self](const DiskJob& job) {
         Result<void> outcome;

@@ -9,6 +9,7 @@
 
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/crash_loudly.h"
+#include "actors/base/job_class.h"
 #include "actors/manager/older_leader.h"
 #include "events/domain/status_query.h"
 
@@ -186,6 +187,7 @@ void look_again(ForwarderSelf self) {
 
 ForwarderActor::behavior_type forwarder(ForwarderSelf self, const ForwarderArgs& args) {
   crash_loudly(self);
+  set_job_class(*self, JobClass::urgent);
   self->state.args = args;
   return {
       [self](const Submit& submit) { take(self, submit); },

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "actors/base/crash_loudly.h"
+#include "actors/base/job_class.h"
 #include "actors/manager/catch_up_host.h"
 #include "actors/manager/cluster_clock.h"
 #include "actors/manager/log_reserve.h"
@@ -442,6 +443,7 @@ void begin(LogSelf self, const LogArgs& args) {
 
 LogActor::behavior_type log(LogSelf self, const LogArgs& args) {
   crash_loudly(self);
+  set_job_class(*self, JobClass::urgent);
   begin(self, args);
   return {
       [self](const Propose& message) { on_propose(self, message); },

@@ -38,6 +38,7 @@ struct ManagerWorld {
               [this, log = args.parts.log](const std::string& digest) { return read_payload(*log, digest); },
               args.parts.certificates, [this](WallTime now) { return clock.jump_before(now); }} {
     if (args.parts.drill_since) world.drill_since = args.parts.drill_since;
+    world.logs_problems = args.parts.logs_problems;
   }
 
   // A failed read starts the repair.

@@ -42,6 +42,7 @@ struct ManagerParts {
   std::function<std::vector<std::uint64_t>()> signed_sizes = {};
   std::shared_ptr<const CertificatePorts> certificates = {};  // null: it makes and orders none while it leads
   std::function<std::uint64_t()> drill_since = {};            // as in World; empty: it is no drill
+  bool logs_problems = true;                                  // while it leads; a rehearsal logs none
 };
 
 }  // namespace skein

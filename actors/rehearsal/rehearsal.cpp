@@ -97,6 +97,7 @@ ManagerArgs copied_manager(caf::actor_system& system, const Snapshot& state, con
   ManagerArgs manager;
   manager.node_id = node_id;
   manager.parts.force_new_cluster = true;  // this log has one copy; `managers` keeps the others in their place
+  manager.parts.logs_problems = false;
   manager.managers = managers_in(state, node_id);
   manager.session = system.spawn(no_session);
   return manager;

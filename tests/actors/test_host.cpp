@@ -7,6 +7,7 @@
 #include "actors/agent/volumes_actor.h"
 #include "actors/manager/local_endpoint.h"
 #include "events/store/memory_log.h"
+#include "tests/support/word_crypto.h"
 
 namespace skein::test {
 namespace {
@@ -113,6 +114,7 @@ void TestHost::start_manager(plan::LogStart how) {
   args.parts.archive_thread = archive_thread;
   args.parts.log_level = log_level;
   args.parts.on_state = on_state;
+  args.parts.certificates = std::make_shared<const CertificatePorts>(std::make_shared<WordCrypto>(), nullptr);
   args.clock = &clock_;
   args.make_rng = [this] { return make_rng(); };
   args.session = session_;

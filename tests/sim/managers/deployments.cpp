@@ -100,6 +100,15 @@ void draw_service(Rng& rng, ServiceSpec& spec) {
   draw_policies(rng, spec);
 }
 
+void add_route(ServiceSpec& spec) {
+  if (service::is_job(spec)) return;
+  for (const auto& [key, value] : {std::pair{"host", spec.name() + ".test"}, {"port", "80"}}) {
+    Label& label = *spec.add_labels();
+    label.set_key(std::string{"skein.http."} + key);
+    label.set_value(value);
+  }
+}
+
 void draw_update(Rng& rng, ServiceSpec& spec) {
   const std::uint64_t what = rng.below(10);
   if (what < 4 && spec.has_replicated()) return spec.mutable_replicated()->set_replicas(rng.below(6));

@@ -14,6 +14,7 @@ inline constexpr const char* kJobPrefix = "job";  // of names: their containers 
 
 // REQUIRES spec.name() set.
 void draw_service(Rng& rng, ServiceSpec& spec);
+void add_route(ServiceSpec& spec);  // for the host NAME.test; a job gets none
 // Another image, scale or policy; what it was may come again.
 void draw_update(Rng& rng, ServiceSpec& spec);
 

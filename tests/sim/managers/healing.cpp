@@ -5,6 +5,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/plan/service/roll_out.h"
+#include "events/domain/spec/route_labels.h"
 #include "tests/sim/managers/deployments.h"
 #include "tests/sim/managers/whole_swarm.h"
 
@@ -15,6 +16,22 @@ using test::TestHost;
 namespace {
 
 constexpr std::uint64_t kSettles_ms = 120'000;
+
+std::string missing_certificate(const View& view) {
+  std::set<std::string> certified;
+  for (const Object& object : view.objects(Aggregate::certificate))
+    if (!object.as<SiteCertificate>()->pem_payload().empty()) certified.insert(object.name());
+  for (const ServicePtr& service : view.services())
+    for (const RouteSpec& route : route::routes_of(service->spec()))
+      if (!certified.contains(route.hosts(0))) return route.hosts(0) + " has no certificate";
+  return {};
+}
+
+std::string problem_of_a_node(const View& view) {
+  for (const Problem& problem : view.problems())
+    if (problem.kind() == "node") return "the problem " + problem.code() + " of " + problem.name() + " has not ended";
+  return {};
+}
 
 }  // namespace
 
@@ -64,6 +81,8 @@ std::string WholeSwarm::unsettled() {
     why = unsettled_roles(view, *leader->peers());
     if (why.empty()) why = unsettled_tasks(view);
     if (why.empty()) why = wrong_times(*leader, view);
+    if (why.empty()) why = missing_certificate(view);
+    if (why.empty()) why = problem_of_a_node(view);
   });
   return why.empty() ? disagreement() : why;
 }
@@ -161,6 +180,11 @@ void WholeSwarm::check_promises() {
   for (const RecordPtr& record : *records)
     if (const std::string& id = record->origin().command_id(); !id.empty() && ++done[id] > 1)
       break_down(id + " was carried out twice");
+  for (const RecordPtr& record : *records)
+    for (const Event& event : record->events()) {
+      if (event.has_problem_began()) faults_.struck("problem logged");
+      if (event.has_certificate_installed()) faults_.struck("certificate installed");
+    }
 }
 
 }  // namespace skein::sim

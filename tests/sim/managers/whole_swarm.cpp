@@ -44,6 +44,8 @@ constexpr const char* kFaults[] = {
     "manager lost for good",
     "state taken as a snapshot",
     "older records came later",
+    "problem logged",
+    "certificate installed",
 };
 
 constexpr std::uint64_t kRecordsForSnapshot = 50;
@@ -129,6 +131,7 @@ void WholeSwarm::use() {
     const std::string name = fmt::format("{}{}", chance(25) ? kJobPrefix : "s", ++names_);
     Command create = test::create_service(name);
     draw_service(rng_, *create.mutable_create_service()->mutable_spec());
+    if (names_ % 4 == 0) add_route(*create.mutable_create_service()->mutable_spec());
     return ask(*at, std::move(create), name, {});
   }
   if (what == 3) return change_node(*at);

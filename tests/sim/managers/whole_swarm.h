@@ -10,6 +10,7 @@
 //   every service is as its spec and policies want it, no roll-out goes on for ever, no task outlives its service
 //   nothing runs on a drained node, and what the view says is what runs
 //   the cluster's time is the true time, nothing in the state is from the future, and no node is reported as wrong
+//   every host of a route has a certificate, and the log has ended every problem of a node
 //
 // While it lasts, a read behind a barrier shows everything that was acknowledged before it was asked for.
 #pragma once

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <set>
-#include <sstream>
 #include <utility>
 
 #include "events/base/check.h"
@@ -12,28 +11,6 @@
 namespace skein::plan {
 
 using Status = AcmeAnswer::Status;
-
-Result<SiteRoot> WordCrypto::make_root(const std::string&, WallTime now) const {
-  return SiteRoot{"root", *make_key(), now.ns + 1000 * kSimulatedDay_ns};
-}
-
-Result<SitePem> WordCrypto::sign(const SiteRoot&, const std::string& host, WallTime now) const {
-  const std::string key = *make_key();
-  return read(host + " " + std::to_string(now.ns + 90 * kSimulatedDay_ns) + " " + key + " " + key, host, now);
-}
-
-Result<SitePem> WordCrypto::read(const std::string& text, const std::string& host, WallTime now) const {
-  ++reads;
-  std::string name, certified, key;
-  std::int64_t end_ns = 0;
-  std::istringstream{text} >> name >> end_ns >> certified >> key;
-  if (name != host || key != certified || end_ns <= now.ns) return invalid("it does not fit");
-  SitePem pem{text, {}};
-  pem.facts.set_not_before_ns(now.ns);
-  pem.facts.set_not_after_ns(end_ns);
-  pem.facts.set_renewal_id("id-" + std::to_string(reads));
-  return pem;
-}
 
 AcmeAnswer SimulatedAuthority::answer(const AcmeCall& call) {
   calls.push_back(call.kind);

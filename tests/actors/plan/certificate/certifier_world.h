@@ -1,6 +1,4 @@
 // A leader's Certifier with a log in memory, a simulated clock and a simulated authority.
-//
-// Keys and certificates are words: a PEM text is "HOST NOT_AFTER_NS KEY KEY", where both keys have to be the same.
 #pragma once
 #include <cstdint>
 #include <functional>
@@ -11,22 +9,9 @@
 #include <vector>
 
 #include "actors/plan/certificate/certifier.h"
+#include "tests/support/word_crypto.h"
 
 namespace skein::plan {
-
-inline constexpr std::int64_t kSimulatedDay_ns = 24 * kAcmeHour_ns;
-
-class WordCrypto final : public SiteCrypto {
- public:
-  Result<std::string> make_key() const override { return "key" + std::to_string(++keys); }
-  Result<std::string> thumbprint_of(const std::string& key) const override { return "of-" + key; }
-  Result<SiteRoot> make_root(const std::string& cluster_id, WallTime now) const override;
-  Result<SitePem> sign(const SiteRoot& root, const std::string& host, WallTime now) const override;
-  Result<SitePem> read(const std::string& text, const std::string& host, WallTime now) const override;
-
-  mutable int keys = 0;
-  mutable int reads = 0;
-};
 
 struct SimulatedAuthority {
   struct Order {
