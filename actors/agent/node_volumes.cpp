@@ -358,6 +358,7 @@ void NodeVolumes::set_backups(const VolumeOrders& orders) {
         BackupReport& report = found->second.report.emplace();
         report.set_key(key);
         result ? report.set_id(*result) : report.set_error(result.refusal().text);
+        if (!result && result.refusal().detail == Detail::images_missing) report.set_reason(BackupState::PARTS_MISSING);
         report_soon();
       });
     });

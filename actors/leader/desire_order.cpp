@@ -18,7 +18,7 @@ bool is_passing_refusal(const Outcome& outcome) {
 Ask<Task> ask_for_desire(const ServiceActor& service, const std::shared_ptr<const DesireOrder>& order) {
   const auto decide = [order](const Task& task, const DecideContext&) {
     const plan::DesiredChange& change = order->change;
-    return change.why.empty() ? task::desire(task, change.desired) : task::evict(task, change.why);
+    return change.why.empty() ? task::desire(task, change.desired) : task::evict(task, {change.why});
   };
   const auto reply = [service, order](const Outcome& outcome) {  // on the thread of the task's actor
     if (!is_passing_refusal(outcome)) return;

@@ -66,7 +66,7 @@ void assign(Self self, const AssignOnNetworks& request) {
   if (!given) {
     ask_task(
         self, *request.task,
-        [why = given.refusal().text](const Task& task, const DecideContext&) { return task::hold_back(task, why); },
+        [why = given.refusal().text](const Task& task, const DecideContext&) { return task::hold_back(task, {why}); },
         own_origin("scheduler", state.args.node_id, plan::next_step(request.task->revision())), {});
     state.refused = request.source;
     return self->send(request.source, NoAddress{id});

@@ -106,7 +106,7 @@ void make_room(Self self, bool again) {
     self->send(state.args.router,
                AskTask{task.service_id(),
                        id,
-                       {[](const Task& now, const DecideContext&) { return task::evict(now, plan::kLacksResources); },
+                       {[](const Task& now, const DecideContext&) { return task::evict(now, plan::lacks_resources()); },
                         own_origin("orchestrator", node_of(self).id(), grounds),
                         {}}});
   }

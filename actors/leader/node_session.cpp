@@ -35,6 +35,7 @@ void tell_news(Self self) {
   wire::SwarmNews news = self->state.args.facts->news;
   news.set_role(node::acting_role(node_of(self)));
   news.set_warning(self->state.warnings.text());
+  *news.mutable_warnings() = self->state.warnings.all();
   news.set_drill_since(self->state.args.world->drill_since());
   std::string bytes = news.SerializeAsString();
   if (!self->state.to_agent || bytes == self->state.told_news) return;
@@ -108,6 +109,7 @@ static void note_shutdown(Self self) {
   state.liveness->shuts_down();
   state.status.set_state(NodeStatus::DISCONNECTED);
   state.status.set_message(node::kNodeShutsDown);
+  state.status.set_reason(NodeStatus::SHUTS_DOWN);
 }
 
 static void on_hello(Self self, const wire::AgentHello& hello) {
@@ -124,6 +126,7 @@ static void on_hello(Self self, const wire::AgentHello& hello) {
   } else {
     state.status.set_state(NodeStatus::READY);
     state.status.clear_message();
+    state.status.clear_reason();
   }
   if (state.budget.may_say_hello(hello, steady_ns(self))) {
     describe(self, hello);

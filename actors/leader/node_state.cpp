@@ -72,7 +72,11 @@ void decide_self(Self self, DecideNode decide, const std::string& principal, Rep
 void settle_status(Self self) {
   SetNodeStatus change;
   *change.mutable_status() = self->state.status;
-  if (change.status().state() == NodeStatus::READY) change.mutable_status()->set_message(self->state.warnings.text());
+  change.mutable_status()->clear_warnings();
+  if (change.status().state() == NodeStatus::READY) {
+    change.mutable_status()->set_message(self->state.warnings.text());
+    *change.mutable_status()->mutable_warnings() = self->state.warnings.all();
+  }
   const bool is_own_report = change.status().state() == NodeStatus::READY || node::is_shutting_down(change.status());
   const std::string who = is_own_report ? "node " + node_of(self).id() : "skein";
   const auto decide = [change = std::move(change)](const Node& node, const DecideContext& context) {
@@ -94,6 +98,7 @@ void conclude(Self self, const plan::NewStatus& verdict) {
   }
   self->state.status.set_state(verdict.state);
   self->state.status.set_message(verdict.message);
+  self->state.status.set_reason(verdict.reason);
   self->state.status.set_early(verdict.early);
   settle_status(self);
 }

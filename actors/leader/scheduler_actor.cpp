@@ -182,12 +182,12 @@ void ask(SchedulerSelf self, const plan::WaitingTask& waiting, const plan::Groun
                      {std::move(decide), own_origin("scheduler", self->state.args.node_id, grounds), {}}});
 }
 
-void hold_back(SchedulerSelf self, const plan::WaitingTask& waiting, const std::string& reason) {
+void hold_back(SchedulerSelf self, const plan::WaitingTask& waiting, const TaskError& why) {
   std::string& proposed = self->state.proposed_reasons[waiting.task->id()];
-  if (proposed == reason && waiting.task->status().error() == reason) return;  // logged, and no other is on its way
-  proposed = reason;
+  if (proposed == why.text && waiting.task->status().error() == why.text) return;  // logged, and no other is on its way
+  proposed = why.text;
   ask(self, waiting, plan::next_step(waiting.task->revision()),
-      [reason](const Task& task, const DecideContext&) { return task::hold_back(task, reason); });
+      [why](const Task& task, const DecideContext&) { return task::hold_back(task, why); });
 }
 
 void assign(SchedulerSelf self, const plan::WaitingTask& waiting, const plan::Placed& placed) {
@@ -233,7 +233,7 @@ void carry_out(SchedulerSelf self, const plan::Placements& placements, bool foll
   for (const plan::Placed& placed : placements.placed) assign(self, state.fresh.at(placed.task_id), placed);
   for (const plan::HeldBack& held : placements.held_back) {
     const plan::WaitingTask& waiting = state.fresh.at(held.task_id);
-    hold_back(self, waiting, held.reason);
+    hold_back(self, waiting, {held.reason, held.code});
     state.causes.held_back(held.task_id, follow_volumes);
     state.held[held.task_id] = waiting;
   }
@@ -250,7 +250,7 @@ bool place_as_directed(SchedulerState& state, const plan::WaitingTask& waiting, 
   const plan::VolumeVerdict verdict = state.copied_volumes->director().verdict(waiting, now.ns);
   if (verdict.is_outdated) state.copied_volumes->stop({waiting.task, verdict.grounds});
   if (verdict.grounds.kind != Cause::UNKNOWN) state.causes.released(id, verdict.grounds);
-  if (!verdict.reason.empty()) out.held_back.push_back({id, verdict.reason});
+  if (!verdict.reason.empty()) out.held_back.push_back({id, verdict.reason, verdict.code});
   if (!verdict.node.empty()) state.placer.place_on(waiting, verdict.node, out);
   return !verdict.reason.empty() || !verdict.node.empty();
 }
@@ -298,11 +298,11 @@ void look_at_start_order(SchedulerSelf self) {
     plan::RestartOrder restarts{view, sessions, now.ns};
     for (const auto& [key, waiting] : asked) {
       const ServiceSpec& spec = waiting.spec->spec();
-      const std::optional<std::string> reason =
+      const std::optional<TaskError> reason =
           waiting.task->replaces().empty() ? plan::waits_for(view, spec) : restarts.waits_for(*waiting.task, spec);
       if (!reason) continue;
       seen.waits_for[key] = *reason;
-      if (reason->empty()) seen.came_up[key] = plan::last_to_come_up(view, spec);
+      if (reason->text.empty()) seen.came_up[key] = plan::last_to_come_up(view, spec);
     }
     caf::anon_send(me, std::move(seen));
   });
@@ -313,7 +313,7 @@ void on_start_order(SchedulerSelf self, const StartOrderSeen& seen) {
   for (auto at = state.early.begin(); at != state.early.end();) {
     const plan::WaitingTask waiting = at->second;
     const auto answer = seen.waits_for.find(order_key(waiting));
-    const bool free = answer != seen.waits_for.end() && answer->second.empty();
+    const bool free = answer != seen.waits_for.end() && answer->second.text.empty();
     if (free) {
       if (plan::waited_for_service(*waiting.task)) state.causes.released(at->first, seen.came_up.at(answer->first));
       state.fresh.insert(*at);

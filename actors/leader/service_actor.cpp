@@ -25,6 +25,7 @@
 #include "actors/plan/service/roll_out.h"
 #include "actors/plan/service/slot_planner.h"
 #include "actors/plan/service/task_batches.h"
+#include "actors/ports/refused_outcome.h"
 #include "events/base/id_map.h"
 #include "events/domain/canary.h"
 #include "events/domain/service.h"
@@ -203,7 +204,9 @@ void ask_self_if_reported(ServiceSelf self, std::set<std::string> node_ids, cons
   Ask<Service> ask{std::move(decide), origin_for(self, grounds), std::move(reply)};
   auto answer = [me = ServiceActor{self}, ask = std::move(ask)](bool have_reported) mutable {
     if (!have_reported)
-      ask.decide = [](const Service&, const DecideContext&) { return Refusal{Errc::unavailable, kNodeIsSilent}; };
+      ask.decide = [](const Service&, const DecideContext&) {
+        return Refusal{Errc::unavailable, kNodeIsSilent, Detail::node_is_silent};
+      };
     caf::anon_send(me, std::move(ask));
   };
   self->state.args.ask_reported(std::move(node_ids), std::move(answer));
@@ -238,7 +241,7 @@ void log_progress(ServiceSelf self, const UpdateStatus& status, const plan::Grou
     return service::progress(service, status);
   };
   ask_self_if_reported(self, std::move(reporting_nodes), grounds, std::move(decide), [self](const Outcome& outcome) {
-    if (outcome.code() != 0 && outcome.text() != kNodeIsSilent)
+    if (outcome.code() != 0 && detail_of(outcome) != Detail::node_is_silent)
       spdlog::warn("services: cannot record update progress, retrying service={} error={:?}", self->state.args.id,
                    outcome.text());
     self->state.progress_under_way = false;
@@ -262,6 +265,7 @@ void on_rolled_back(ServiceSelf self, const Outcome& outcome) {
   UpdateStatus status = self->state.writer->state()->update_status();
   status.set_state(UpdateStatus::PAUSED);
   status.set_message("update paused because it cannot be rolled back: " + outcome.text());
+  status.clear_failed_task();
   log_progress(self, status, plan::next_step(self->state.writer->state()->revision()));
 }
 

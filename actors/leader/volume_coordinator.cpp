@@ -9,6 +9,7 @@
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/origin.h"
 #include "actors/plan/service/slots.h"
+#include "actors/ports/refused_outcome.h"
 #include "events/domain/settings.h"
 #include "events/domain/task.h"
 #include "events/views/event_targets.h"
@@ -24,11 +25,11 @@ constexpr std::int64_t kVolumeTimerMax_ns = 60 * kSecondNs;  // the wall clock m
 constexpr int kVolumeCommandTriesMax = 20;
 constexpr const char* kVolumeMovedOn = "the volume keeps changing; try again";
 
-bool has_moved_on(const Outcome& outcome) { return outcome.text() == kVolumeMovedOn; }
+bool has_moved_on(const Outcome& outcome) { return detail_of(outcome) == Detail::state_has_moved; }
 
 template <class State>
 Result<Decision> if_unchanged(const State& state, std::uint64_t revision, const std::vector<Event>& events) {
-  if (state.revision() != revision) return Refusal{Errc::out_of_sequence, kVolumeMovedOn};
+  if (state.revision() != revision) return Refusal{Errc::out_of_sequence, kVolumeMovedOn, Detail::state_has_moved};
   return Decision{events, {}};
 }
 

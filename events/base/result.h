@@ -48,8 +48,7 @@ enum class Detail : unsigned char {
   node_is_silent = 10,
   // The client makes these itself.
   no_daemon = 11,
-  bad_flag_value = 12,
-  interrupted = 13,
+  interrupted = 12,
 };
 
 struct Refusal {

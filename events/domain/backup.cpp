@@ -6,6 +6,7 @@
 
 #include "events/base/duration.h"
 #include "events/base/text_encoding.h"
+#include "events/domain/reasons.h"
 #include "events/domain/settings.h"
 
 namespace skein::backup {
@@ -38,13 +39,15 @@ Result<Decision> begin(const Cluster& state) {
   return decision;
 }
 
-Decision end(const Cluster& state, std::uint64_t run, std::string failure, std::string opened_with) {
+Decision end(const Cluster& state, std::uint64_t run, std::string failure, std::string opened_with,
+             BackupState::Reason reason) {
   Decision decision;
   if (!is_running(state) || state.backup().run() != run) return decision;
   decision.events.push_back(event_for(state.id()));
   BackupEnded& ended = *decision.events.back().mutable_backup_ended();
   ended.set_failure(shortened(std::move(failure)));
   ended.set_opened_with(std::move(opened_with));
+  ended.set_reason(reason);
   return decision;
 }
 
@@ -58,6 +61,7 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
     BackupState& runs = *state.mutable_backup();
     runs.set_ended_at_ns(std::max<std::int64_t>(head.at_ns, 1));
     runs.set_failure(event.backup_ended().failure());
+    runs.set_reason(event.backup_ended().reason());
     if (!event.backup_ended().opened_with().empty()) runs.set_opened_with(event.backup_ended().opened_with());
     if (runs.failure().empty()) runs.set_succeeded_at_ns(runs.begun_at_ns());
   }
@@ -93,7 +97,7 @@ std::vector<std::string> problems(const Cluster& state, WallTime now) {
 std::string problem(const Cluster& state, const ClusterVolume& volume, WallTime now) {
   if (!settings::is_on(state.spec(), settings::kBackupSecret) || volume.owner().empty()) return {};
   const BackupState& runs = state.backup();
-  const bool only_volumes_failed = runs.failure().starts_with(kVolumesFailed);
+  const bool only_volumes_failed = reasons::of(runs) == BackupState::PARTS_MISSING;
   if (!runs.failure().empty() && !only_volumes_failed) return "the last backup failed: " + runs.failure();
   if (!volume.backup().failure().empty()) return "the last backup failed: " + volume.backup().failure();
   // An unchanged volume has no events, so each run that failed only for other volumes counts as its success.

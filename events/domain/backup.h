@@ -16,8 +16,6 @@ namespace skein::backup {
 
 inline constexpr std::size_t kRepositoryBytesMax = 16 * 1024;  // of the secret's text
 inline constexpr std::size_t kFailureBytesMax = 1000;          // longer ones are cut
-// BackupState.failure begins with this if the cluster and all that it does not name were backed up.
-inline constexpr std::string_view kVolumesFailed = "no backup of ";
 // Among the variables of each order: the cluster's name in the repository.
 inline constexpr std::string_view kHostVariable = "RESTIC_HOST";
 inline constexpr std::string_view kHostPrefix = "skein-";  // the cluster's id follows
@@ -26,7 +24,8 @@ bool is_running(const Cluster& state);
 // Refused: the setting backup.secret is off; a run is under way.
 Result<Decision> begin(const Cluster& state);
 // Nothing unless `run` is under way. An empty `failure` is a success.
-Decision end(const Cluster& state, std::uint64_t run, std::string failure, std::string opened_with = {});
+Decision end(const Cluster& state, std::uint64_t run, std::string failure, std::string opened_with = {},
+             BackupState::Reason reason = BackupState::NO_REASON);
 void evolve(Cluster& state, const Event& event, const RecordHead& head);  // ignores other events
 void note_attempt(VolumeBackup& state, const VolumeBackup& ended);        // a failure keeps the last success
 // `typed`, or else the id of `last`. Refused: there is no repository, or no such id.

@@ -83,7 +83,7 @@ std::vector<Omission> omissions(const ServiceSpec& spec, const std::function<boo
 
 std::string omissions_text(const std::vector<Omission>& missing) {
   if (missing.empty()) return {};
-  std::string text = std::string{kVolumesFailed} + missing[0].what;
+  std::string text = "no backup of " + missing[0].what;
   for (std::size_t i = 1; i < std::min(missing.size(), kOmissionsNamed); ++i) text += ", " + missing[i].what;
   if (missing.size() > kOmissionsNamed) text += " and " + std::to_string(missing.size() - kOmissionsNamed) + " more";
   if (missing.size() > 1) text += "; " + missing[0].what;

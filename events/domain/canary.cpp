@@ -22,10 +22,15 @@ void follow_changed_step(const Step& before, const Step& after, Canary& canary) 
   canary.set_percent(std::min(canary.percent(), after.percent));
   if (canary.phase() == Canary::STARTING) return;
   canary.set_phase(Canary::STARTING);
-  canary.set_message("the step begins again with another share");
+  set_message(canary, "the step begins again with another share");
 }
 
 }  // namespace
+
+void set_message(Canary& canary, std::string message, Canary::Reason reason) {
+  canary.set_message(std::move(message));
+  canary.set_reason(reason);
+}
 
 const Step& step_of(const Canary& canary, const Policy& policy) {
   return policy.steps[std::min<std::size_t>(canary.step(), policy.steps.size() - 1)];
@@ -64,7 +69,7 @@ void follow_update(const Service& state, const ServiceSpec& wanted, std::int64_t
     canary.Clear();
     canary.set_active(true);
     canary.set_baseline_version(is_active ? state.previous_spec_version() : state.spec_version());
-    canary.set_message("new tasks are starting");
+    set_message(canary, "new tasks are starting");
     status.Clear();
     status.set_state(UpdateStatus::UPDATING);
     status.set_started_at_ns(now_ns);
@@ -79,7 +84,7 @@ void follow_update(const Service& state, const ServiceSpec& wanted, std::int64_t
 void follow_rollback(const Service& state, const std::string& why, Decision& decision) {
   if (!state.has_canary()) return;
   Canary canary = state.canary();
-  if (canary.phase() != Canary::FAILED) canary.set_message(why);
+  if (canary.phase() != Canary::FAILED) set_message(canary, why);
   canary.set_phase(Canary::FAILED);
   canary.set_active(false);
   canary.clear_percent();

@@ -17,6 +17,8 @@
 
 namespace skein::canary {
 
+void set_message(Canary& canary, std::string message, Canary::Reason reason = Canary::NO_REASON);
+
 // The step that the canary is in; the last one if the label has lost steps since.
 const Step& step_of(const Canary& canary, const Policy& policy);
 

@@ -170,7 +170,10 @@ Result<Decision> decide(const Node& state, const DescribeNode& command, const De
 
 Result<Decision> decide(const Node& state, const SetNodeStatus& command, const DecideContext&) {
   if (state.revision() == 0) return not_found(state, command.node_id());
-  if (same(command.status(), state.status())) return Decision{};
+  NodeStatus as_logged = command.status();  // the log may have dropped these
+  as_logged.set_reason(state.status().reason());
+  *as_logged.mutable_warnings() = state.status().warnings();
+  if (same(as_logged, state.status())) return Decision{};
   Event event = event_for(state.id());
   *event.mutable_node_status_changed()->mutable_status() = command.status();
   return one(std::move(event));

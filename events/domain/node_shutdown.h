@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "events/base/clock.h"
+#include "events/domain/reasons.h"
 #include "events/proto/state.pb.h"
 
 namespace skein::node {
@@ -14,7 +15,7 @@ inline constexpr const char* kNodeWasShuttingDown = "node was shutting down";  /
 inline constexpr const char* kNodeHasShutDown = "node has shut down";          // it is down, and its machine is silent
 
 inline bool is_shutting_down(const NodeStatus& status) {
-  return status.state() == NodeStatus::DISCONNECTED && status.message() == kNodeShutsDown;
+  return status.state() == NodeStatus::DISCONNECTED && reasons::of(status) == NodeStatus::SHUTS_DOWN;
 }
 
 // From the node's notice until its daemon stops. A round of network changes reaches all nodes within 1.5 s.

@@ -3,9 +3,21 @@
 
 #include <algorithm>
 #include <string_view>
+#include <utility>
 
 #include "events/proto/control.pb.h"
 #include "events/proto/events.pb.h"
+
+namespace skein {
+
+NodeWarning node_warning(NodeWarning::Reason reason, std::string text) {
+  NodeWarning warning;
+  warning.set_reason(reason);
+  warning.set_text(std::move(text));
+  return warning;
+}
+
+}  // namespace skein
 
 namespace skein::reasons {
 namespace {
@@ -19,11 +31,6 @@ TaskStatus::Reason of_dependency(std::string_view error) {
 bool tells_only_of_exit(const TaskStatus& status) {
   if (status.oom_killed()) return status.error().ends_with("out of memory");
   return status.error() == "task: non-zero exit (" + std::to_string(status.exit_code()) + ")";
-}
-
-void add_warning(NodeWarning::Reason reason, std::string_view text, std::vector<NodeWarning>& all) {
-  all.emplace_back().set_reason(reason);
-  all.back().mutable_text()->assign(text);
 }
 
 }  // namespace
@@ -90,17 +97,20 @@ std::string failed_task(const UpdateStatus& status) {
   return rest.contains(';') ? std::string{} : rest;
 }
 
-std::vector<NodeWarning> warnings(const NodeWarningList& given, const std::string& text) {
+std::vector<NodeWarning> warnings(const NodeWarningList& given, std::string text) {
   std::vector<NodeWarning> all{given.begin(), given.end()};
   if (!all.empty()) return all;
+  if (constexpr std::string_view kOfInfo = "WARNING: "; text.starts_with(kOfInfo)) text.erase(0, kOfInfo.size());
+  const auto add = [&all](NodeWarning::Reason reason, std::string part) {
+    all.push_back(node_warning(reason, std::move(part)));
+  };
   if (text.starts_with("two machines use the identity of this node"))
-    add_warning(NodeWarning::SHARED_IDENTITY, text.substr(0, text.find("; ")), all);
+    add(NodeWarning::SHARED_IDENTITY, text.substr(0, text.find("; ")));
   if (const std::size_t at = text.find("the clock of this node is "); at != std::string::npos)
-    add_warning(text.contains(" s ahead ") ? NodeWarning::CLOCK_AHEAD : NodeWarning::CLOCK_BEHIND, text.substr(at),
-                all);
-  if (text.starts_with("this manager ")) add_warning(NodeWarning::RESTORED, text, all);
-  if (text.starts_with("the machine that made the backup ")) add_warning(NodeWarning::ORIGINAL_SERVES, text, all);
-  if (text.contains(" is set aside")) add_warning(NodeWarning::SET_ASIDE, text, all);
+    add(text.contains(" s ahead ") ? NodeWarning::CLOCK_AHEAD : NodeWarning::CLOCK_BEHIND, text.substr(at));
+  if (text.starts_with("this manager ")) add(NodeWarning::RESTORED, text);
+  if (text.starts_with("the machine that made the backup ")) add(NodeWarning::ORIGINAL_SERVES, text);
+  if (text.contains(" is set aside")) add(NodeWarning::SET_ASIDE, text);
   return all;
 }
 

@@ -12,11 +12,21 @@
 #include "events/proto/state.pb.h"
 
 namespace skein {
+
 class Event;
 class RevertProgress;
 namespace control {
 class LogBatch;
 }
+
+// What a task's status says about its wait or its end.
+struct TaskError {
+  std::string text = {};  // empty: nothing
+  TaskStatus::Reason reason = TaskStatus::NO_REASON;
+};
+
+NodeWarning node_warning(NodeWarning::Reason reason, std::string text);
+
 }  // namespace skein
 
 namespace skein::reasons {
@@ -35,7 +45,7 @@ std::string failed_task(const UpdateStatus& status);
 
 using NodeWarningList = google::protobuf::RepeatedPtrField<NodeWarning>;
 // `given`, or else the warnings that `text` contains.
-std::vector<NodeWarning> warnings(const NodeWarningList& given, const std::string& text);
+std::vector<NodeWarning> warnings(const NodeWarningList& given, std::string text);
 inline std::vector<NodeWarning> warnings(const NodeStatus& status) {
   return warnings(status.warnings(), status.message());
 }

@@ -261,7 +261,9 @@ Result<Decision> decide(const Service& state, const RemoveService& command, cons
 Result<Decision> progress(const Service& state, const UpdateStatus& status) {
   if (state.revision() == 0) return not_found(state, state.id());
   Decision decision;
-  if (!same(status, state.update_status())) decision.events.push_back(progressed(state, status));
+  UpdateStatus as_logged = status;
+  as_logged.set_failed_task(state.update_status().failed_task());  // the log may have dropped it
+  if (!same(as_logged, state.update_status())) decision.events.push_back(progressed(state, status));
   return decision;
 }
 

@@ -30,6 +30,10 @@ Event observed(const Task& state, TaskStatus status) {
   Event event = event_for(state.id());
   if (!status.error().empty()) status.set_error(without_passwords(status.error()));
   status.clear_error_is_erasable();
+  if (!TaskStatus::Reason_IsValid(status.reason())) status.clear_reason();
+  // A node that does not know the reason of an eviction repeats only its text.
+  if (status.reason() == TaskStatus::NO_REASON && status.error() == state.status().error())
+    status.set_reason(state.status().reason());
   *event.mutable_task_observed()->mutable_status() = std::move(status);
   return event;
 }
@@ -50,6 +54,7 @@ bool reportable(TaskState state) {
 bool says_the_same(const TaskStatus& a, TaskStatus b) {
   b.set_at_ns(a.at_ns());
   b.set_error_is_erasable(a.error_is_erasable());
+  b.set_reason(a.reason());  // the log may have dropped it
   if (has_erased_error(a)) b.set_error(a.error());
   return same(a, b);
 }
@@ -113,12 +118,13 @@ Result<Decision> assign(const Task& state, const NodeId& node, std::vector<TaskN
   return one(std::move(event));
 }
 
-Result<Decision> hold_back(const Task& state, const std::string& reason) {
+Result<Decision> hold_back(const Task& state, const TaskError& why) {
   if (state.revision() == 0) return not_found(state);
   if (state.status().state() != TASK_PENDING) return wrong_state(state, "it is not waiting for a node");
-  if (state.status().error() == reason) return Decision{};
+  if (state.status().error() == why.text) return Decision{};
   Event event = event_for(state.id());
-  event.mutable_task_held_back()->set_reason(reason);
+  event.mutable_task_held_back()->set_reason(why.text);
+  event.mutable_task_held_back()->set_code(why.reason);
   return one(std::move(event));
 }
 
@@ -136,11 +142,12 @@ Result<Decision> desire(const Task& state, TaskState desired) {
   return decision;
 }
 
-Result<Decision> evict(const Task& state, const std::string& why) {
+Result<Decision> evict(const Task& state, const TaskError& why) {
   Result<Decision> decision = desire(state, TASK_SHUTDOWN);
   if (!decision || decision->empty() || !may_hold_resources(state)) return decision;
   TaskStatus status = state.status();
-  status.set_error(why);
+  status.set_error(why.text);
+  status.set_reason(why.reason);
   decision->events.insert(decision->events.begin(), observed(state, std::move(status)));
   return decision;
 }
@@ -187,6 +194,7 @@ void evolve(Task& state, const Event& event, const RecordHead& head) {
       break;
     case Event::kTaskHeldBack:
       state.mutable_status()->set_error(event.task_held_back().reason());
+      state.mutable_status()->set_reason(event.task_held_back().code());
       break;
     case Event::kTaskDesiredStateSet:
       state.set_desired(event.task_desired_state_set().desired());

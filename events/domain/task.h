@@ -20,6 +20,7 @@
 
 #include "events/base/ids.h"
 #include "events/domain/decision.h"
+#include "events/domain/reasons.h"
 #include "events/proto/events.pb.h"
 #include "events/proto/state.pb.h"
 
@@ -31,12 +32,12 @@ Event created(const TaskId& id, TaskCreated task);
 // Refused unless pending and still wanted; a preset node can only be confirmed.
 Result<Decision> assign(const Task& state, const NodeId& node, std::vector<TaskNetwork> networks,
                         std::vector<GenericResource> generic);
-// Nothing if the reason is the one shown already. Refused unless pending.
-Result<Decision> hold_back(const Task& state, const std::string& reason);
+// Nothing if the text is the one shown already. Refused unless pending.
+Result<Decision> hold_back(const Task& state, const TaskError& why);
 // Nothing unless `desired` is larger than what is desired now. REQUIRES one of READY RUNNING COMPLETE SHUTDOWN REMOVE.
 Result<Decision> desire(const Task& state, TaskState desired);
 // As desire(SHUTDOWN), because its node does not suit it any more. `why` is shown as its error.
-Result<Decision> evict(const Task& state, const std::string& why);
+Result<Decision> evict(const Task& state, const TaskError& why);
 // Nothing if the report is older or says nothing new. Refused: not assigned; not a state a node can report.
 Result<Decision> observe(const Task& state, const TaskStatus& report);
 // Nothing if it has ended. `message` says why, for people.

@@ -168,11 +168,13 @@ void evolve(ClusterVolume& state, const Event& event, const RecordHead& head) {
       *state.mutable_move() = event.volume_move_begun().move();
       state.mutable_move()->set_index(head.index);
       if (state.move().has_restores()) state.set_restored_index(head.index);
+      state.clear_move_failure_reason();
       return state.clear_move_failure();
     case Event::kVolumeMoveAdvanced:
       return state.mutable_move()->set_phase(event.volume_move_advanced().phase());
     case Event::kVolumeMoveFailed:
       state.clear_move();
+      state.set_move_failure_reason(event.volume_move_failed().reason());
       return state.set_move_failure(event.volume_move_failed().failure());
     case Event::kVolumeOwnerChanged:
       return change_owner(state, event.volume_owner_changed(), head.index);

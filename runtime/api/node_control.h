@@ -12,6 +12,7 @@
 
 #include "actors/ports/gateway.h"
 #include "events/base/result.h"
+#include "events/proto/state.pb.h"
 #include "events/proto/types.pb.h"
 #include "runtime/containers/processes/cgroup_support.h"
 
@@ -46,7 +47,7 @@ struct LocalState {
   std::string error;                     // why the cluster cannot be used right now ("... does not have a leader ...")
   std::string leader_id;                 // empty: unknown
   std::vector<Manager> remote_managers;  // as this node knows them, also without a view of the cluster
-  std::vector<std::string> warnings;     // about this node: its clock, its identity, its restore
+  std::vector<NodeWarning> warnings;     // about this node: its clock, its identity, its restore
 };
 
 // docs/user/backup-and-upgrade.md
@@ -88,6 +89,7 @@ struct HostFacts {
   std::string engine_version, git_commit, build_time;
   std::vector<ComponentFact> components;  // the outside programs in use
   std::vector<std::string> security_options, warnings;
+  std::vector<std::string> set_aside;  // a sentence for each container, service or image
   bool debug = false;
 };
 

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "events/domain/cluster.h"
+#include "events/domain/reasons.h"
 #include "runtime/api/json/info_json.h"
 
 namespace skein {
@@ -17,6 +18,7 @@ void put_swarm(control::NodeStateReply& out, const LocalState& state) {
   out.set_error(state.error);
   out.set_leader_id(state.leader_id);
   for (const LocalState::Manager& each : state.remote_managers) out.add_remote_managers(each.addr);
+  for (const NodeWarning& warning : state.warnings) *out.add_node_warnings() = warning;
 }
 
 void put_facts(control::NodeStateReply& out, const HostFacts& facts) {
@@ -31,6 +33,7 @@ void put_facts(control::NodeStateReply& out, const HostFacts& facts) {
   out.set_data_root(facts.data_root);
   out.set_engine_version(facts.engine_version);
   for (const std::string& warning : facts.warnings) out.add_warnings(warning);
+  for (const std::string& text : facts.set_aside) *out.add_node_warnings() = node_warning(NodeWarning::SET_ASIDE, text);
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <string_view>
 
 #include "actors/plan/service/slots.h"
+#include "events/domain/reasons.h"
 #include "events/views/event_targets.h"
 #include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
@@ -48,9 +49,9 @@ EndWords end_words(const TaskStatus& status, const std::string& node_name) {
     case TASK_ORPHANED:
       return {"was given up" + where, " (" + status.message() + ")"};
     case TASK_FAILED:
-      if (status.error().ends_with("unhealthy container")) return {"failed its health check" + where, ""};
+      if (reasons::of(status) == TaskStatus::UNHEALTHY) return {"failed its health check" + where, ""};
       if (status.oom_killed()) return {"ran out of memory" + where, ""};
-      if (status.error() == fmt::format("task: non-zero exit ({})", status.exit_code()))
+      if (reasons::of(status) == TaskStatus::NON_ZERO_EXIT)
         return {"failed" + where, fmt::format(" (exit code {})", status.exit_code())};
       return {"failed" + where, error};
     default:

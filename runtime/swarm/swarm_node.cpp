@@ -213,7 +213,8 @@ Result<void> SwarmNode::fetch_image(const std::string& reference, const std::sto
 
 HostFacts SwarmNode::facts() const {
   HostFacts now = parts_.facts();
-  for (const std::string& message : parts_.executor.set_aside()) now.warnings.push_back("WARNING: " + message);
+  now.set_aside = parts_.executor.set_aside();
+  for (const std::string& message : now.set_aside) now.warnings.push_back("WARNING: " + message);
   return now;
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "events/domain/node_shutdown.h"
+#include "events/domain/reasons.h"
 
 namespace skein::plan {
 
@@ -13,7 +14,8 @@ Liveness::Liveness(LivenessRules rules, const NodeStatus& known, std::int64_t no
       shuts_down_{node::is_shutting_down(known)},
       since_ns_{now_ns},
       missed_ns_{now_ns + rules.arrival_ns()},
-      why_{known.message()} {
+      why_{known.message()},
+      reason_{reasons::of(known)} {
   if (known.state() == NodeStatus::DOWN) phase_ = known.early() ? Phase::early : Phase::down;
 }
 
@@ -47,18 +49,19 @@ void Liveness::others_arrive(std::int64_t now_ns) {
 
 NewStatus Liveness::left() {
   phase_ = Phase::down;
-  return {NodeStatus::DOWN, kNodeHasLeft};
+  return {NodeStatus::DOWN, "node has left the swarm", false, NodeStatus::HAS_LEFT};
 }
 
 // The longer time of a new leader is for nodes that try to connect.
-NewStatus Liveness::gone(std::string why, std::int64_t now_ns) {
+NewStatus Liveness::gone(std::string why, std::int64_t now_ns, NodeStatus::Reason reason) {
   if (phase_ == Phase::absent || phase_ == Phase::returning) {
     missed_ns_ = std::min(missed_ns_, since_ns_ + rules_.silence_ns());
     postponed_ns_ = 0;
   }
   phase_ = now_ns < missed_ns_ ? Phase::early : Phase::down;
   why_ = std::move(why);
-  return {NodeStatus::DOWN, why_, phase_ == Phase::early};
+  reason_ = reason;
+  return {NodeStatus::DOWN, why_, phase_ == Phase::early, reason_};
 }
 
 std::int64_t Liveness::look_at_ns() const {
@@ -73,8 +76,8 @@ std::optional<NewStatus> Liveness::look(std::int64_t now_ns) {
     postponed_ns_ = now_ns + rules_.slack_ns();
     return std::nullopt;
   }
-  if (phase_ == Phase::early) return gone(why_, now_ns);
-  if (shuts_down_) return gone(node::kNodeWasShuttingDown, now_ns);
+  if (phase_ == Phase::early) return gone(why_, now_ns, reason_);
+  if (shuts_down_) return gone(node::kNodeWasShuttingDown, now_ns, NodeStatus::WAS_SHUTTING_DOWN);
   return gone(phase_ == Phase::returning ? "connection closed, agent did not come back" : "heartbeat failure", now_ns);
 }
 

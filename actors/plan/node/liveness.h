@@ -19,8 +19,6 @@
 
 namespace skein::plan {
 
-inline constexpr const char* kNodeHasLeft = "node has left the swarm";  // the message of its status
-
 inline constexpr std::int64_t kHeartbeatDefault_ns = 5'000'000'000;
 inline constexpr std::int64_t kRestartGraceDefault_ns = 3 * kHeartbeatDefault_ns;
 
@@ -39,6 +37,7 @@ struct NewStatus {
   NodeStatus::State state = NodeStatus::DOWN;
   std::string message;
   bool early = false;
+  NodeStatus::Reason reason = NodeStatus::NO_REASON;
 };
 
 class Liveness {
@@ -48,13 +47,14 @@ class Liveness {
 
   // The node hears of them only now, so whatever is waited for is waited for anew.
   void change_rules(LivenessRules rules, std::int64_t now_ns);
-  void opened(std::int64_t now_ns);                      // a session: the node is ready
-  void heard(std::int64_t now_ns);                       // anything, in the session
-  void closed(std::int64_t now_ns);                      // the session, by the other side or the connection's end
-  void others_arrive(std::int64_t now_ns);               // the leader is busy with their sessions (term_arrivals.h)
-  void shuts_down() { shuts_down_ = true; }              // the node said so, in its session
-  NewStatus left();                                      // the node said that it leaves for good
-  NewStatus gone(std::string why, std::int64_t now_ns);  // it is down, perhaps before it has missed its heartbeats
+  void opened(std::int64_t now_ns);          // a session: the node is ready
+  void heard(std::int64_t now_ns);           // anything, in the session
+  void closed(std::int64_t now_ns);          // the session, by the other side or the connection's end
+  void others_arrive(std::int64_t now_ns);   // the leader is busy with their sessions (term_arrivals.h)
+  void shuts_down() { shuts_down_ = true; }  // the node said so, in its session
+  NewStatus left();                          // the node said that it leaves for good
+  // It is down, perhaps before it has missed its heartbeats.
+  NewStatus gone(std::string why, std::int64_t now_ns, NodeStatus::Reason reason = NodeStatus::NO_REASON);
   std::optional<NewStatus> look(std::int64_t now_ns);
 
   std::int64_t look_at_ns() const;  // 0: no need
@@ -70,6 +70,7 @@ class Liveness {
   std::int64_t postponed_ns_ = 0;  // not to be judged before
   std::int64_t missed_ns_;         // when it has missed its heartbeats, or has not arrived
   std::string why_;                // of an early verdict
+  NodeStatus::Reason reason_;      // likewise
 };
 
 }  // namespace skein::plan

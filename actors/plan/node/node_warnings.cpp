@@ -76,12 +76,22 @@ bool NodeWarnings::hear(const wire::FromAgent& message, std::int64_t cluster_ns,
   if (message.has_hello()) changed |= hear_hello(message.hello(), steady_ns);
   if (message.wall_ns() > 0) changed |= hear_clock(message.wall_ns() - cluster_ns, steady_ns);
   if (!changed) return false;
-  text_ = machines_.empty() ? "" : fmt::format("{} ({})", kIdentityWarning, machines_);
+  all_.Clear();
+  if (!machines_.empty())
+    *all_.Add() = node_warning(NodeWarning::SHARED_IDENTITY,
+                               fmt::format("two machines use the identity of this node ({})", machines_));
   if (ahead_ns_ == 0) return true;
   const std::int64_t seconds = (std::abs(ahead_ns_) + kSecondNs / 2) / kSecondNs;
-  text_ += fmt::format("{}{}{} s {} the cluster's time", text_.empty() ? "" : kWarningSeparator, kClockWarning, seconds,
-                       ahead_ns_ > 0 ? "ahead of" : "behind");
+  *all_.Add() = node_warning(ahead_ns_ > 0 ? NodeWarning::CLOCK_AHEAD : NodeWarning::CLOCK_BEHIND,
+                             fmt::format("the clock of this node is {} s {} the cluster's time", seconds,
+                                         ahead_ns_ > 0 ? "ahead of" : "behind"));
   return true;
+}
+
+std::string NodeWarnings::text() const {
+  std::string text;
+  for (const NodeWarning& each : all_) text += (text.empty() ? "" : "; ") + each.text();
+  return text;
 }
 
 std::int64_t time_of_report(std::int64_t report_ns, std::int64_t sent_ns, std::int64_t previous_ns,

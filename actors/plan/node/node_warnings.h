@@ -10,22 +10,18 @@
 #include <deque>
 #include <optional>
 #include <string>
-#include <string_view>
 
+#include "events/domain/reasons.h"
 #include "events/proto/wire.pb.h"
 
 namespace skein::plan {
-
-// How each warning begins. Readers of a node's status find the warnings by these words.
-inline constexpr std::string_view kClockWarning = "the clock of this node is ";
-inline constexpr std::string_view kIdentityWarning = "two machines use the identity of this node";
-inline constexpr std::string_view kWarningSeparator = "; ";
 
 class NodeWarnings {
  public:
   // Call it with each message of the node's agent. True: text() has changed, or is to be logged again.
   bool hear(const wire::FromAgent& message, std::int64_t cluster_ns, std::int64_t steady_ns);
-  const std::string& text() const { return text_; }  // empty: nothing is wrong
+  const reasons::NodeWarningList& all() const { return all_; }
+  std::string text() const;  // of all; empty: nothing is wrong
 
  private:
   struct Agent {
@@ -44,7 +40,7 @@ class NodeWarnings {
   std::int64_t returned_ns_ = 0;
   std::int64_t reported_ns_ = 0;
   std::string machines_;  // as reported; empty: there is one
-  std::string text_;
+  reasons::NodeWarningList all_;
 };
 
 // The time at which the leader logs a task's status. `report_ns` and `sent_ns` are from the node's clock, so only their

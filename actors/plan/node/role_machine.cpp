@@ -53,6 +53,7 @@ void RoleMachine::hear(const wire::SwarmNews& news) {
   if (news.has_role()) {
     if (std::exchange(member_.warning, news.warning()) != news.warning() && !news.warning().empty())
       log(Level::warning, fmt::format("swarm: the leader reports a problem reason={:?}", news.warning()));
+    member_.warnings = reasons::warnings(news.warnings(), news.warning());
     member_.why_no_leader.clear();
     member_.attending = true;
   } else if (!news.warning().empty() && std::exchange(member_.why_no_leader, news.warning()).empty()) {

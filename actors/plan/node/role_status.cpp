@@ -30,14 +30,16 @@ constexpr const char* kSharedUnconfirmedWarning =
 
 }  // namespace
 
-std::vector<std::string> warnings_of(const MemberStatus& member) {
+std::vector<NodeWarning> warnings_of(const MemberStatus& member) {
   const std::optional<RestoreNote>& restore = member.file.restore;
-  std::vector<std::string> all;
-  if (!member.warning.empty()) all.push_back(member.warning);
-  if (restore && restore->status.mode == RestoreMode::drill) all.emplace_back(kDrillWarning);
+  std::vector<NodeWarning> all = member.warnings;
+  if (restore && restore->status.mode == RestoreMode::drill)
+    all.push_back(node_warning(NodeWarning::RESTORED, kDrillWarning));
   if (restore && restore->status.mode == RestoreMode::unconfirmed)
-    all.emplace_back(restore->status.gives_way() ? kUnconfirmedWarning : kSharedUnconfirmedWarning);
-  if (member.original_leads) all.push_back(fmt::format(kOriginalWarning, member.file.original_addr));
+    all.push_back(node_warning(NodeWarning::RESTORED,
+                               restore->status.gives_way() ? kUnconfirmedWarning : kSharedUnconfirmedWarning));
+  if (member.original_leads)
+    all.push_back(node_warning(NodeWarning::ORIGINAL_SERVES, fmt::format(kOriginalWarning, member.file.original_addr)));
   return all;
 }
 

@@ -7,6 +7,7 @@
 
 #include "actors/plan/node/node_file.h"
 #include "events/base/result.h"
+#include "events/domain/reasons.h"
 
 namespace skein::plan {
 
@@ -34,11 +35,12 @@ enum class Role : unsigned char {
 // What a member has learnt since its agent half was started.
 struct MemberStatus {
   NodeFile file;
-  bool attending = false;       // a leader has spoken to this node
-  bool removed = false;         // the swarm has removed it
-  bool original_leads = false;  // a majority answers at NodeFile::original_addr
-  std::string why_no_leader;    // empty: it has a leader, or has not searched for long
-  std::string warning;          // from the leader
+  bool attending = false;             // a leader has spoken to this node
+  bool removed = false;               // the swarm has removed it
+  bool original_leads = false;        // a majority answers at NodeFile::original_addr
+  std::string why_no_leader;          // empty: it has a leader, or has not searched for long
+  std::string warning;                // from the leader
+  std::vector<NodeWarning> warnings;  // its parts
 };
 
 struct RoleStatus {
@@ -51,7 +53,7 @@ struct RoleStatus {
 };
 
 // About this node: from the leader, and about its restore.
-std::vector<std::string> warnings_of(const MemberStatus& member);
+std::vector<NodeWarning> warnings_of(const MemberStatus& member);
 // Why this node cannot be used, as far as the node itself knows; empty: it can.
 std::string error_of(const MemberStatus& member, bool is_manager);
 // Refused unless this node is a member. A worker is refused with nothing_to_back_up().

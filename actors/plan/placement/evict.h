@@ -10,10 +10,13 @@
 #include <vector>
 
 #include "actors/plan/service/slots.h"
+#include "events/domain/reasons.h"
 
 namespace skein::plan {
 
-inline constexpr const char* kLacksResources = "assigned node no longer has the resources that are reserved";
+inline TaskError lacks_resources() {
+  return {"assigned node no longer has the resources that are reserved", TaskStatus::LACKS_RESOURCES};
+}
 
 // Ids of those of the node's tasks that have to go.
 std::vector<std::string> to_evict(const std::shared_ptr<const Node>& node, std::vector<TaskWithSpec> tasks);

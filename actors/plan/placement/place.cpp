@@ -204,7 +204,8 @@ void Placer::place_group(const Group& group, WallTime now, Placements& out) {
   }
   if (done < group.size()) {
     const std::string reason = placement.why_not();
-    for (; done < group.size(); ++done) out.held_back.push_back(HeldBack{group[done]->task->id(), reason});
+    for (; done < group.size(); ++done)
+      out.held_back.push_back(HeldBack{group[done]->task->id(), reason, TaskStatus::NO_SUITABLE_NODE});
   }
   if (load.is_unused()) table_.forget_service(spec.service_id());
 }

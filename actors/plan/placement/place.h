@@ -58,6 +58,7 @@ struct Placed {
 struct HeldBack {
   std::string task_id;
   std::string reason;
+  TaskStatus::Reason code = TaskStatus::NO_REASON;
 };
 
 struct Placements {

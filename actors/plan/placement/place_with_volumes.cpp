@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "actors/plan/node/liveness.h"
+#include "events/domain/reasons.h"
 #include "events/domain/spec/skein_labels.h"
 
 namespace skein::plan {
@@ -26,7 +26,7 @@ struct Obstacle {
 };
 
 std::optional<Obstacle> obstacle_of_status(const Node* node, const VolumeHome& home, const ServiceSpec& spec) {
-  if (node == nullptr || node->status().message() == kNodeHasLeft)
+  if (node == nullptr || reasons::of(node->status()) == NodeStatus::HAS_LEFT)
     return Obstacle{fmt::format("which {}; if it has joined again: skein volume release --node {} {}",
                                 node == nullptr ? "was removed" : "has left", home.hostname(), home.volume())};
   const NodeStatus& status = node->status();

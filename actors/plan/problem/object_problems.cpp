@@ -5,12 +5,12 @@
 #include <string_view>
 #include <utility>
 
-#include "actors/plan/node/node_warnings.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/backup.h"
 #include "events/domain/certificate_errors.h"
 #include "events/domain/logged_text.h"
 #include "events/domain/problems.h"
+#include "events/domain/reasons.h"
 #include "events/domain/settings.h"
 
 namespace skein::plan {
@@ -30,15 +30,13 @@ Problem as_critical(Problem problem, bool is_critical = true) {
 
 ProblemObject node_as_object(const Node& node) { return {"node", node.id(), node.description().hostname()}; }
 
-// The clock's warning comes first.
 void add_node_warnings(const Node& node, FoundProblems& found) {
-  const std::string& text = node.status().message();
-  if (text.starts_with(kClockWarning))
-    found.push_back(new_problem("node-clock", node_as_object(node), "its clock is wrong",
-                                text.substr(0, text.find(kWarningSeparator))));
-  if (const std::size_t at = text.find(kIdentityWarning); at != std::string::npos)
-    found.push_back(
-        as_critical(new_problem("node-identity", node_as_object(node), "it exists twice", text.substr(at))));
+  for (const NodeWarning& each : reasons::warnings(node.status())) {
+    if (each.reason() == NodeWarning::CLOCK_AHEAD || each.reason() == NodeWarning::CLOCK_BEHIND)
+      found.push_back(new_problem("node-clock", node_as_object(node), "its clock is wrong", each.text()));
+    if (each.reason() == NodeWarning::SHARED_IDENTITY)
+      found.push_back(as_critical(new_problem("node-identity", node_as_object(node), "it exists twice", each.text())));
+  }
 }
 
 void add_manager_problems(const View& view, const std::vector<ManagerSeen>& managers, FoundProblems& found) {
@@ -84,7 +82,7 @@ void add_volume_problems(const View& view, const VolumeStatusList& statuses, Wal
   if (!of_cluster.empty())
     found.push_back(new_problem("backup", {"cluster", cluster.id(), "cluster"}, "its backup is missing", of_cluster));
   // A failure of the whole run is one problem, not one for each volume.
-  if (!of_cluster.empty() && !cluster.backup().failure().starts_with(backup::kVolumesFailed)) return;
+  if (!of_cluster.empty() && reasons::of(cluster.backup()) != BackupState::PARTS_MISSING) return;
   for (const Object& object : view.objects(Aggregate::volume))
     if (const std::string why = backup::problem(cluster, *object.as<ClusterVolume>(), now); !why.empty())
       found.push_back(

@@ -11,6 +11,7 @@
 #include "actors/plan/problem/object_problems.h"
 #include "actors/plan/service/restart.h"
 #include "actors/plan/service/start_order.h"
+#include "events/domain/reasons.h"
 #include "events/domain/restart_delay.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/route_labels.h"
@@ -36,21 +37,18 @@ bool counts_as_failure(const ServiceSpec& spec, const Task& task) {
          restart_delay::first_ns(spec) < kWaitingGrace_ns;
 }
 
-bool ended_unhealthy(const Task& task) { return task.status().error().ends_with("unhealthy container"); }
+bool ended_unhealthy(const Task& task) { return reasons::of(task.status()) == TaskStatus::UNHEALTHY; }
 
 // As by a power cut, or by somebody on the node.
 bool was_killed_from_outside(const Task& task) {
   const TaskStatus& status = task.status();
   return (status.exit_code() == kExitByKill && !status.oom_killed() && !ended_unhealthy(task)) ||
-         status.error().starts_with("the container is gone");
+         reasons::of(status) == TaskStatus::CONTAINER_GONE;
 }
 
 // It waits for a service that will not come up by itself.
 bool waits_in_vain(const Task& task) {
-  const std::string& error = task.status().error();
-  return waited_for_service(task) &&
-         (error.ends_with(service::kWhichDoesNotExist) || error.ends_with(service::kWhichWaitsForThis) ||
-          error.ends_with(service::kWhichHasFailed));
+  return waited_for_service(task) && reasons::of(task.status()) != TaskStatus::DEPENDENCY_NOT_UP;
 }
 
 bool is_known_as_down(const NodePtr& node) { return node && node->status().state() == NodeStatus::DOWN; }
@@ -62,7 +60,7 @@ std::string problem_node_name(const ProblemNodeOf& node_of, const std::string& i
 
 std::string words_of_failure(const Task& task, const ProblemNodeOf& node_of) {
   std::string text = task.status().error().empty() ? "it exited with 0" : task.status().error();
-  if (task.status().oom_killed() && !text.ends_with("out of memory")) text += ", out of memory";
+  if (task.status().oom_killed() && reasons::of(task.status()) != TaskStatus::NON_ZERO_EXIT) text += ", out of memory";
   return task.node_id().empty() ? text : text + " (on " + problem_node_name(node_of, task.node_id()) + ")";
 }
 
@@ -110,7 +108,7 @@ class ServiceCheck {
     if (update.state() == UpdateStatus::PAUSED || update.state() == UpdateStatus::ROLLBACK_PAUSED) {
       const char* what = update.state() == UpdateStatus::PAUSED ? "its update is paused" : "its rollback is paused";
       std::string why = update.message();
-      if (failed && why.ends_with(failed->id()))
+      if (failed && reasons::failed_task(update) == failed->id())
         why = cause;
       else if (failed && failed->spec_version() == service_.spec_version())
         why += "; last failure: " + cause;
@@ -258,8 +256,9 @@ class ServiceCheck {
     const std::int64_t since_ns = task.created_at_ns();
     if (task.status().state() <= TASK_PENDING && !error.empty() && !waited_for_service(task)) {
       const NodePtr lost = slot_runs ? nullptr : lost_node_of_predecessor(slot, task);
-      const bool is_due = error.starts_with("no suitable node") ? lost || is_over(since_ns + kPlacingGrace_ns)
-                                                                : is_over(since_ns + kWaitingGrace_ns);
+      const bool is_due = reasons::of(task.status()) == TaskStatus::NO_SUITABLE_NODE
+                              ? lost || is_over(since_ns + kPlacingGrace_ns)
+                              : is_over(since_ns + kWaitingGrace_ns);
       if (is_due)
         add("service-unplaceable", slot_runs ? "a new task has no node" : "a task has no node", error,
             lost ? std::min(lost->down_since_ns(), since_ns) : since_ns, &task);

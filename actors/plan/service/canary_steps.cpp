@@ -125,22 +125,22 @@ class CanaryStepper {
     next.clear_figures();
     const std::string time =
         step_.time_ns == 0 ? "until \"skein service promote\"" : "for " + go_duration(step_.time_ns);
-    next.set_message(fmt::format("{}: {} {}", step_name(), share(), time));
+    canary::set_message(next, fmt::format("{}: {} {}", step_name(), share(), time));
     return next;
   }
 
   Canary prolong() const {
     Canary next = with_figures();
-    next.set_message(
-        fmt::format("{} lasts longer: {} requests to the new tasks have no answer yet", step_name(), open_requests()));
+    canary::set_message(next, fmt::format("{} lasts longer: {} requests to the new tasks have no answer yet",
+                                          step_name(), open_requests()));
     return next;
   }
 
   Canary wait() const {
     Canary next = with_figures();
     next.set_phase(Canary::WAITING);
-    next.set_message(
-        fmt::format("{} waits for more requests or \"skein service promote\": {}", step_name(), findings()));
+    canary::set_message(
+        next, fmt::format("{} waits for more requests or \"skein service promote\": {}", step_name(), findings()));
     return next;
   }
 
@@ -149,7 +149,7 @@ class CanaryStepper {
     if (all_steps || canary_.step() + 1 >= policy_.steps.size()) return concluded(next, Canary::PASSED, why);
     next.set_phase(Canary::STARTING);
     next.set_step(canary_.step() + 1);
-    next.set_message(fmt::format("{} is over: {}", step_name(), why));
+    canary::set_message(next, fmt::format("{} is over: {}", step_name(), why));
     return next;
   }
 
@@ -183,7 +183,7 @@ Canary concluded(Canary canary, Canary::Phase phase, const std::string& message)
   canary.set_active(phase == Canary::FAILED);
   canary.clear_percent();
   canary.clear_order();
-  canary.set_message(message);
+  canary::set_message(canary, message);
   return canary;
 }
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "events/domain/node_shutdown.h"
+#include "events/domain/reasons.h"
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/spec/skein_labels.h"
 
@@ -19,7 +20,7 @@ FailoverView::FailoverView(const ServiceSpec& spec, FindNode find_node, std::int
 
 bool FailoverView::waits_for(const Node& node) {
   if (node.status().state() != NodeStatus::DOWN) return false;
-  const bool may_be_stopping = !is_redundant_ && node.status().message() == node::kNodeWasShuttingDown;
+  const bool may_be_stopping = !is_redundant_ && reasons::of(node.status()) == NodeStatus::WAS_SHUTTING_DOWN;
   if (!after_ns_ && !may_be_stopping) return node.status().early() && !is_redundant_;
   const std::int64_t after_ns = after_ns_.value_or(stop_ns_);
   const std::int64_t give_up_ns = node.down_since_ns() + after_ns;

@@ -14,14 +14,13 @@
 #include "actors/plan/service/roll_out.h"
 #include "actors/plan/service/start_order.h"
 #include "events/domain/canary.h"
+#include "events/domain/reasons.h"
 #include "events/domain/service_dirty.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/value_fields.h"
 
 namespace skein::plan {
 namespace {
-
-constexpr const char* kCanaryWithoutTasks = "waits until the service has replicas again";
 
 // The service as it was before the update, with the present number of replicas. Paused, so that no task is replaced.
 Service baseline_of(const Service& service) {
@@ -58,7 +57,7 @@ class CanaryPlanner {
     } else if (const char* why = policy ? why_pointless() : "the service has no label skein.canary") {
       plan_.canary = concluded(canary_, Canary::SKIPPED, why);
       plan_.progress_grounds = by_canary_;
-    } else if (has_no_slots() && canary_.message() != kCanaryWithoutTasks) {
+    } else if (has_no_slots() && !waits_for_slots()) {
       wait_for_slots();
     } else {
       go_on(*policy);
@@ -132,6 +131,7 @@ class CanaryPlanner {
   }
 
   bool has_no_slots() const { return slots_.empty() && filling_.empty(); }
+  bool waits_for_slots() const { return reasons::of(canary_) == Canary::NO_REPLICAS; }
 
   // Skipping the canary would give all later replicas a version that has not passed it. This is logged before the new
   // tasks are removed, so that has_begun() stays true.
@@ -139,12 +139,12 @@ class CanaryPlanner {
     plan_.canary = canary_;
     plan_.canary->set_phase(Canary::STARTING);
     plan_.canary->clear_percent();
-    plan_.canary->set_message(kCanaryWithoutTasks);
+    canary::set_message(*plan_.canary, "waits until the service has replicas again", Canary::NO_REPLICAS);
     plan_.progress_grounds = by_canary_;
   }
 
   bool has_begun() const {
-    return canary_.phase() != Canary::STARTING || canary_.step() > 0 || canary_.message() == kCanaryWithoutTasks ||
+    return canary_.phase() != Canary::STARTING || canary_.step() > 0 || waits_for_slots() ||
            std::ranges::any_of(new_, [](const TaskWithSpec& entry) { return wanted(*entry.task); });
   }
 

@@ -1,7 +1,7 @@
 #include <algorithm>
 
-#include "actors/plan/placement/evict.h"
 #include "actors/plan/service/reconciler.h"
+#include "events/domain/reasons.h"
 
 namespace skein::plan {
 namespace {
@@ -85,7 +85,8 @@ Grounds Reconciler::why_wanted_on(const std::string& node, const Slot* slot) {
   const Grounds& eligible = because(Cause::NODE_ELIGIBLE, node);
   const Task* last = slot == nullptr ? nullptr : last_holder(*slot);
   if (last == nullptr) return eligible;
-  const bool ended_there = wanted(*last) || ended_by_itself(*last) || last->status().error() == kLacksResources;
+  const bool ended_there =
+      wanted(*last) || ended_by_itself(*last) || reasons::of(last->status()) == TaskStatus::LACKS_RESOURCES;
   if (!ended_there) return eligible;
   return last_of(why_vacant(*slot), eligible);
 }

@@ -19,7 +19,7 @@ constexpr int kKilledExitCode = 137;  // also of a container whose end nobody ha
 bool was_killed(const Task& task) {
   const TaskStatus& status = task.status();
   return status.state() == TASK_FAILED && ((status.exit_code() == kKilledExitCode && !status.oom_killed()) ||
-                                           status.error().starts_with("the container is gone"));
+                                           reasons::of(status) == TaskStatus::CONTAINER_GONE);
 }
 
 bool is_on_lost_node(const View& view, const Task& task) {
@@ -51,7 +51,7 @@ bool is_of_update(const View& view, const Task& task, const ServiceSpec& spec, c
   return service->update_status().state() == UpdateStatus::UPDATING;
 }
 
-std::string waits_for_update(const View& view, const Task& task, const ServiceSpec& spec) {
+TaskError waits_for_update(const View& view, const Task& task, const ServiceSpec& spec) {
   for (const service::Dependency& each : service::dependencies(spec)) {
     const ServicePtr other = each.restart ? find_dependency(view, spec, each.name) : nullptr;
     if (!other || leads_to_service(view, other, task.service_id())) continue;
@@ -68,12 +68,12 @@ std::string waits_for_update(const View& view, const Task& task, const ServiceSp
 
 }  // namespace
 
-std::optional<std::string> RestartOrder::waits_for(const Task& task, const ServiceSpec& spec) {
+std::optional<TaskError> RestartOrder::waits_for(const Task& task, const ServiceSpec& spec) {
   const TaskPtr former = view_.task(task.replaces());
   if (is_of_update(view_, task, spec, former))
-    if (std::string reason = waits_for_update(view_, task, spec); !reason.empty()) return reason;
+    if (TaskError wait = waits_for_update(view_, task, spec); !wait.text.empty()) return wait;
   const bool is_reported = !former || was_killed(*former);
-  if (!is_reported && !is_on_lost_node(view_, *former)) return std::string{};
+  if (!is_reported && !is_on_lost_node(view_, *former)) return TaskError{};
   if (const std::int64_t age_ns = now_ns_ - task.created_at_ns(); is_reported && age_ns >= 0 && age_ns < kReportNs)
     return std::nullopt;
   const auto [known, is_new] = known_.try_emplace({task.service_id(), task.spec_version(), is_reported});
@@ -81,8 +81,8 @@ std::optional<std::string> RestartOrder::waits_for(const Task& task, const Servi
   return known->second;
 }
 
-std::optional<std::string> RestartOrder::waits_after_loss(const Task& task, const ServiceSpec& spec,
-                                                          bool is_reported) const {
+std::optional<TaskError> RestartOrder::waits_after_loss(const Task& task, const ServiceSpec& spec,
+                                                        bool is_reported) const {
   std::set<std::string> jobs;
   for (std::vector<const ServiceSpec*> left{&spec}; !left.empty();) {
     const ServiceSpec& of = *left.back();  // the View holds it
@@ -96,10 +96,10 @@ std::optional<std::string> RestartOrder::waits_after_loss(const Task& task, cons
       }
       const std::optional<bool> back = is_back(*other, each.started, is_reported);
       if (!back) return std::nullopt;
-      if (!*back) return kWaitsForService + each.name;
+      if (!*back) return waits_for_service(each.name);
     }
   }
-  return std::string{};
+  return TaskError{};
 }
 
 std::optional<bool> RestartOrder::is_back(const Service& service, bool started, bool is_reported) const {

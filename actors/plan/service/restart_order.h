@@ -16,6 +16,7 @@
 #include <tuple>
 
 #include "actors/plan/node/open_sessions.h"
+#include "events/domain/reasons.h"
 #include "events/views/view.h"
 
 namespace skein::plan {
@@ -30,18 +31,18 @@ class RestartOrder {
   RestartOrder(const View& view, const SessionTimes& sessions, std::int64_t now_ns)
       : view_{view}, sessions_{sessions}, now_ns_{now_ns} {}
 
-  // "waits for service db"; empty: for nothing. No value: reports may be under way; ask again shortly.
-  std::optional<std::string> waits_for(const Task& task, const ServiceSpec& spec);
+  // "waits for service db"; no text: for nothing. No value: reports may be under way; ask again shortly.
+  std::optional<TaskError> waits_for(const Task& task, const ServiceSpec& spec);
 
  private:
-  std::optional<std::string> waits_after_loss(const Task& task, const ServiceSpec& spec, bool is_reported) const;
+  std::optional<TaskError> waits_after_loss(const Task& task, const ServiceSpec& spec, bool is_reported) const;
   std::optional<bool> is_back(const Service& service, bool started, bool is_reported) const;
 
   const View& view_;
   const SessionTimes& sessions_;
   const std::int64_t now_ns_;
   // By service, spec version and whether the node has reported the loss.
-  std::map<std::tuple<std::string, std::uint64_t, bool>, std::optional<std::string>> known_;
+  std::map<std::tuple<std::string, std::uint64_t, bool>, std::optional<TaskError>> known_;
 };
 
 }  // namespace skein::plan

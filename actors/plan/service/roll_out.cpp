@@ -86,6 +86,7 @@ UpdateStatus changed(const Service& service, UpdateStatus::State state, std::str
   if (status.started_at_ns() == 0) status.set_started_at_ns(now_ns);
   status.set_state(state);
   status.set_message(std::move(message));
+  status.clear_failed_task();
   const bool is_over = state == UpdateStatus::COMPLETED || state == UpdateStatus::ROLLBACK_COMPLETED;
   status.set_completed_at_ns(is_over ? now_ns : 0);
   return status;
@@ -154,10 +155,11 @@ bool judge_failures(const Service& service, const std::vector<SlotFacts>& seen, 
   } else if (wants_rollback) {
     out.roll_back = true;
     out.status = changed(service, UpdateStatus::ROLLBACK_STARTED, "update rolled back " + why, now_ns);
-  } else if (rolling_back(service)) {
-    out.status = changed(service, UpdateStatus::ROLLBACK_PAUSED, "rollback paused " + why, now_ns);
   } else {
-    out.status = changed(service, UpdateStatus::PAUSED, "update paused " + why, now_ns);
+    out.status = rolling_back(service)
+                     ? changed(service, UpdateStatus::ROLLBACK_PAUSED, "rollback paused " + why, now_ns)
+                     : changed(service, UpdateStatus::PAUSED, "update paused " + why, now_ns);
+    out.status->set_failed_task(last->id());
   }
   return true;
 }

@@ -77,19 +77,20 @@ bool is_met(const service::Dependency& dependency, const Service& service, const
   return dependency.started ? has_tasks_from(TASK_STARTING, service, tasks) : is_up(service, tasks);
 }
 
-std::string waits_for_dependency(const View& view, const ServiceSpec& spec, const std::string& name) {
+TaskError waits_for_dependency(const View& view, const ServiceSpec& spec, const std::string& name) {
   const ServicePtr first = find_dependency(view, spec, name);
-  std::string text = kWaitsForService + name;
-  if (!first) return text.append(service::kWhichDoesNotExist);
+  TaskError wait = waits_for_service(name);
+  if (!first) return {wait.text + ", which does not exist", TaskStatus::DEPENDENCY_MISSING};
   std::set<std::string> visited{first->id()};
   for (std::vector<ServicePtr> left{first}; !left.empty();) {
     const ServicePtr other = std::move(left.back());
     left.pop_back();
-    if (other->spec().name() == spec.name()) return text.append(service::kWhichWaitsForThis);
+    if (other->spec().name() == spec.name())
+      return {wait.text + ", which cannot start before this service", TaskStatus::DEPENDENCY_CYCLE};
     const std::vector<TaskPtr> tasks = view.tasks_of_service(other->id());
     if (service::is_job(other->spec()) && slots_of_run(*other, tasks).failed > 0) {
-      if (other != first) text += ", and so for " + other->spec().name();
-      return text.append(service::kWhichHasFailed);
+      if (other != first) wait.text += ", and so for " + other->spec().name();
+      return {wait.text + ", which has failed", TaskStatus::DEPENDENCY_FAILED};
     }
     if (std::ranges::none_of(tasks, is_held_by_order)) continue;
     for (const service::Dependency& each : service::dependencies(other->spec()))
@@ -99,10 +100,10 @@ std::string waits_for_dependency(const View& view, const ServiceSpec& spec, cons
         left.push_back(std::move(next));
       }
   }
-  return text;
+  return wait;
 }
 
-std::string waits_for(const View& view, const ServiceSpec& spec) {
+TaskError waits_for(const View& view, const ServiceSpec& spec) {
   for (const service::Dependency& each : service::dependencies(spec)) {
     const ServicePtr other = find_dependency(view, spec, each.name);
     if (other ? !is_met(each, *other, view.tasks_of_service(other->id())) : !each.optional)
@@ -111,7 +112,11 @@ std::string waits_for(const View& view, const ServiceSpec& spec) {
   return {};
 }
 
-bool waited_for_service(const Task& task) { return task.status().error().starts_with(kWaitsForService); }
+bool waited_for_service(const Task& task) {
+  const TaskStatus::Reason reason = reasons::of(task.status());
+  return reason == TaskStatus::DEPENDENCY_NOT_UP || reason == TaskStatus::DEPENDENCY_MISSING ||
+         reason == TaskStatus::DEPENDENCY_CYCLE || reason == TaskStatus::DEPENDENCY_FAILED;
+}
 
 Grounds last_to_come_up(const View& view, const ServiceSpec& spec) {
   Grounds last{Cause::DEPENDENCY_UP};

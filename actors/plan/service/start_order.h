@@ -7,12 +7,15 @@
 #include <string>
 
 #include "actors/plan/service/grounds.h"
+#include "events/domain/reasons.h"
 #include "events/domain/spec/dependency.h"
 #include "events/views/view.h"
 
 namespace skein::plan {
 
-inline constexpr const char* kWaitsForService = "waits for service ";
+inline TaskError waits_for_service(const std::string& name) {
+  return {"waits for service " + name, TaskStatus::DEPENDENCY_NOT_UP};
+}
 
 // In the stack of `of`, else by its full name. Null: it does not exist.
 ServicePtr find_dependency(const View& view, const ServiceSpec& of, const std::string& name);
@@ -24,10 +27,10 @@ bool is_up(const Service& service, const std::vector<TaskPtr>& tasks);
 
 // "waits for service db", for a dependency of `spec` that is not met. It also names a failed job that `db` is or waits
 // for, and a cycle.
-std::string waits_for_dependency(const View& view, const ServiceSpec& spec, const std::string& name);
+TaskError waits_for_dependency(const View& view, const ServiceSpec& spec, const std::string& name);
 
-// "waits for service db": the first of them that is not up or not there. Empty: nothing to wait for.
-std::string waits_for(const View& view, const ServiceSpec& spec);
+// "waits for service db": the first of them that is not up or not there. No text: nothing to wait for.
+TaskError waits_for(const View& view, const ServiceSpec& spec);
 
 // True if the log has such a reason for the task.
 bool waited_for_service(const Task& task);

@@ -24,6 +24,7 @@ bool is_on_host_and_mesh(const AssignedTask& task) {
 }
 
 constexpr const char* kNodeShutDown = "the container was stopped because its node shut down";
+constexpr const char* kContainerGone = "the container is gone: the machine was restarted, or somebody removed it";
 
 // It was prepared, and has neither been started nor ended.
 bool waits_for_start(const FoundContainer& found) {
@@ -49,7 +50,7 @@ TaskProgress::TaskProgress(AssignedTaskPtr task, std::optional<FoundContainer> f
   } else if (status_.state() >= TASK_STARTING && must_stop()) {
     end(TASK_SHUTDOWN, "shutdown", {}, now_ns);
   } else if (status_.state() >= TASK_STARTING) {
-    end(TASK_FAILED, "started", "the container is gone: the machine was restarted, or somebody removed it", now_ns);
+    end(TASK_FAILED, "started", {kContainerGone, TaskStatus::CONTAINER_GONE}, now_ns);
   } else {
     begin(now_ns);
   }
@@ -228,10 +229,10 @@ void TaskProgress::stopped(const Result<ContainerInfo>& info, std::int64_t now_n
 void TaskProgress::end_stopped(const std::string& error, std::int64_t now_ns) {
   const bool unhealthy = watch_ && watch_->health() == Health::unhealthy;
   if (was_shut_down_ && !must_stop()) return end_by_itself(now_ns);
-  if (must_stop() || !unhealthy) return end(TASK_SHUTDOWN, "shutdown", error, now_ns);
+  if (must_stop() || !unhealthy) return end(TASK_SHUTDOWN, "shutdown", {error}, now_ns);
   std::string why = "dockerexec: unhealthy container";  // as Docker's agent words it
   if (status_.exit_code() != 0) why = fmt::format("task: non-zero exit ({}): {}", status_.exit_code(), why);
-  end(TASK_FAILED, status_.state() < TASK_RUNNING ? "starting" : "started", why, now_ns);
+  end(TASK_FAILED, status_.state() < TASK_RUNNING ? "starting" : "started", {why, TaskStatus::UNHEALTHY}, now_ns);
 }
 
 void TaskProgress::exited(const ContainerExit& exit, std::int64_t now_ns) {
@@ -243,12 +244,12 @@ void TaskProgress::exited(const ContainerExit& exit, std::int64_t now_ns) {
 void TaskProgress::end_by_itself(std::int64_t now_ns) {
   if (must_stop()) return end(TASK_SHUTDOWN, "shutdown", {}, now_ns);
   const char* const step = status_.state() < TASK_RUNNING ? "starting" : "started";
-  if (was_shut_down_) return end(TASK_FAILED, step, kNodeShutDown, now_ns);
+  if (was_shut_down_) return end(TASK_FAILED, step, {kNodeShutDown}, now_ns);
   const int code = status_.exit_code();
   if (code == 0) return end(TASK_COMPLETE, "finished", {}, now_ns);
   const std::string why =
       fmt::format("task: non-zero exit ({}){}", code, status_.oom_killed() ? ": out of memory" : "");
-  end(TASK_FAILED, step, why, now_ns);
+  end(TASK_FAILED, step, {why, TaskStatus::NON_ZERO_EXIT}, now_ns);
 }
 
 void TaskProgress::removed(std::int64_t) {
@@ -262,10 +263,10 @@ void TaskProgress::remove_now() {
 }
 
 void TaskProgress::fail(TaskState state, const std::string& error, std::int64_t now_ns) {
-  end(state, state == TASK_REJECTED ? "preparing" : "starting", error, now_ns);
+  end(state, state == TASK_REJECTED ? "preparing" : "starting", {error}, now_ns);
 }
 
-void TaskProgress::end(TaskState state, const char* message, const std::string& error, std::int64_t now_ns) {
+void TaskProgress::end(TaskState state, const char* message, const TaskError& error, std::int64_t now_ns) {
   if (phase_ == Phase::running) out_.effects.push_back(Effect::unserve);  // nobody waits for the answer
   // A container that was prepared has a monitor, a waiting first process and the task's secrets.
   const bool is_before_start = phase_ == Phase::attaching || phase_ == Phase::preparing || phase_ == Phase::ready;
@@ -273,8 +274,9 @@ void TaskProgress::end(TaskState state, const char* message, const std::string& 
   out_.effects.push_back(Effect::detach);  // the container stays for its logs, and needs no network
   watch_.reset();
   phase_ = Phase::ended;
-  const bool evicted = state == TASK_SHUTDOWN && error.empty();  // then the log says why
-  status_.set_error(evicted ? task_->status().error() : error);
+  const bool evicted = state == TASK_SHUTDOWN && error.text.empty();  // then the log says why
+  status_.set_error(evicted ? task_->status().error() : error.text);
+  status_.set_reason(evicted ? task_->status().reason() : error.reason);
   status_.set_pid(0);
   report(state, message, now_ns);
   go_on(now_ns);

@@ -21,6 +21,7 @@
 
 #include "actors/plan/service/health_watch.h"
 #include "actors/ports/executor.h"
+#include "events/domain/reasons.h"
 
 namespace skein::plan {
 
@@ -88,7 +89,7 @@ class TaskProgress {
   void end_by_itself(std::int64_t now_ns);
   void end_stopped(const std::string& error, std::int64_t now_ns);
   void fail(TaskState state, const std::string& error, std::int64_t now_ns);
-  void end(TaskState state, const char* message, const std::string& error, std::int64_t now_ns);
+  void end(TaskState state, const char* message, const TaskError& error, std::int64_t now_ns);
   void report(TaskState state, const char* message, std::int64_t now_ns);
   void note_exit(int exit_code, bool oom_killed);
   void note_container(const ContainerInfo& info);

@@ -176,8 +176,8 @@ class BackupPlanner::Pass {
     out_.cluster_events = std::move(begun->events);
   }
 
-  void end_run(std::string failure) {
-    out_.cluster_events = backup::end(in_.cluster, run_.index, std::move(failure), run_.opened_with).events;
+  void end_run(std::string failure, BackupState::Reason reason = BackupState::NO_REASON) {
+    out_.cluster_events = backup::end(in_.cluster, run_.index, std::move(failure), run_.opened_with, reason).events;
   }
 
   void continue_run() {
@@ -201,8 +201,9 @@ class BackupPlanner::Pass {
     const BackupReport* report = order_on_leader(BackupOrder::CLUSTER, "cluster" + of_run, keep_ns);
     if (report == nullptr) return;
     run_.has_only_omissions = !run_.attempt_failed && report->error().empty();
-    if (report->error().empty()) return end_run(run_.failure);
-    end_run(report->error() + (run_.failure.empty() ? "" : "; " + run_.failure));
+    if (report->error().empty())
+      return end_run(run_.failure, run_.failure.empty() ? BackupState::NO_REASON : BackupState::PARTS_MISSING);
+    end_run(report->error() + (run_.failure.empty() ? "" : "; " + run_.failure), report->reason());
   }
 
   void continue_volumes() {

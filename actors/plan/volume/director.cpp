@@ -35,8 +35,10 @@ void VolumeDirector::propose(const std::string& name, VolumeDecision decision, V
   if (first.has_volume_move_begun()) facts_.memory[name].heading_for = first.volume_move_begun().move().to();
   if (const VolumeMove& move = first.local_move_begun().move(); first.has_local_move_begun())
     facts_.memory[move.volume()].heading_for = move.to();
-  if (const LocalMoveEnded& ended = first.local_move_ended(); !ended.failure().empty())
+  if (const LocalMoveEnded& ended = first.local_move_ended(); !ended.failure().empty()) {
     facts_.memory[ended.volume()].failure = ended.failure();
+    facts_.memory[ended.volume()].failed_by_companion = ended.reason() == VolumeMoveFailed::COMPANION_STAYS;
+  }
   const ClusterVolume* volume = facts_.volume(name);
   plan.proposals.push_back({name, volume != nullptr ? volume->id() : facts_.cluster->id(),
                             volume != nullptr ? volume->revision() : facts_.cluster->revision(), std::move(decision)});

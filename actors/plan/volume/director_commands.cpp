@@ -61,7 +61,7 @@ VolumeEvents decide_removal(const VolumeFacts& facts, const ClusterVolume& volum
 VolumeEvents decide_move(const VolumeFacts& facts, const ClusterVolume& volume, const MoveVolume& command) {
   const std::string& name = volume.spec().name();
   if (command.cancel() && !volume.has_move()) return not_now("volume " + name + " is not being moved");
-  if (command.cancel()) return move_given_up(volume, "it was cancelled");
+  if (command.cancel()) return move_given_up(volume, {"it was cancelled"});
   if (volume.has_move() && !volume.move().has_restores() && command.node_id() == volume.move().to())
     return std::vector<Event>{};
   if (volume.has_move() || facts.restoring_since(volume) != 0)
@@ -201,7 +201,7 @@ VolumeEvents decide_restore_or_pause(const VolumeFacts& facts, const ClusterVolu
   ClusterVolume restoring = volume;
   *restoring.mutable_move() = restoring_move(facts, volume, source);
   std::vector<Event> failed = move_begun(volume, restoring.move());
-  for (Event& event : move_given_up(restoring, events.refusal().text)) failed.push_back(std::move(event));
+  for (Event& event : move_given_up(restoring, {events.refusal().text})) failed.push_back(std::move(event));
   return failed;
 }
 
@@ -210,7 +210,7 @@ VolumeEvents decide_local_move(const VolumeFacts& facts, const MoveLocalVolume& 
   const VolumeMove* move = local_moves::find(*facts.cluster, name);
   if (command.cancel() && (move == nullptr || move->phase() == VolumeMove::CLEANING))
     return not_now("volume " + name + " is not being moved");
-  if (command.cancel()) return std::vector{local_move_ended(facts, name, "it was cancelled")};
+  if (command.cancel()) return std::vector{local_move_ended(facts, name, {"it was cancelled"})};
   if (move != nullptr && move->to() == command.node_id()) return std::vector<Event>{};
   if (move != nullptr) return not_now(fmt::format("volume {} is being moved to {}", name, move->to_hostname()));
   std::set<std::string> nodes;

@@ -35,6 +35,7 @@ struct VolumeNodeFacts {
 // What the director remembers of a name within a term. Without it, a new leader only tries again sooner.
 struct VolumeMemory {
   std::string failure, failed_node;  // of the last move
+  bool failed_by_companion = false;  // likewise
   std::uint64_t failed_index = 0;    // of the record that ended it
   std::int64_t retry_at_ns = 0;
   int failures = 0;
@@ -42,6 +43,7 @@ struct VolumeMemory {
   std::int64_t freed_at_ns = 0;                              // when a snapshot was last dropped for space
   std::int64_t periodic_asked_ns = 0, periodic_turn_ns = 0;  // the latter: 0 unless it waits for its turn
   std::uint64_t opened_index = 0;  // of the record with which it became usable on another node, or with other data
+  std::int64_t opened_at_ns = 0;   // of that record; 0 for a plain volume
   // The newest spec of which a task has started without waiting for a snapshot, or in an earlier term.
   std::uint64_t passed_version = 0;
   // The unfinished tasks of its stack while it is restored, as of `stack_index`.

@@ -153,7 +153,7 @@ std::vector<Event> failover_to(const VolumeFacts& facts, const ClusterVolume& vo
   opening.set_loses_nothing(has_all_writes(facts, volume, to));
   std::vector<Event> events;
   if (volume.opening().reason() == VolumeOpening::RESTORED)
-    events = move_given_up(volume, "a failover has ended the restore");
+    events = move_given_up(volume, {"a failover has ended the restore"});
   for (Event& event : owner_change(facts, volume, to, opening, VolumeSnapshot::LEFT_BEHIND))
     events.push_back(std::move(event));
   return events;

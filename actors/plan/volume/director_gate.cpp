@@ -14,8 +14,6 @@ namespace {
 
 // A snapshot that is taken later than this after a spec was set does not show the data from before that spec.
 constexpr std::int64_t kSpecIsNewFor_ns = 60 * kSecondNs;
-constexpr std::string_view kSnapshotWait = "a snapshot of volume ";
-constexpr const char* kOpeningWait = ", which is opening it";
 
 std::string why_being_moved(const VolumeFacts& facts, const std::string& name, const VolumeMove* move) {
   if (move != nullptr)
@@ -46,11 +44,13 @@ class VolumeGate {
  private:
   // Creating a volume and taking a snapshot are steps of the task's start, and no cause of their own.
   bool has_waited_here() const {
-    const std::string& reason = task_.status().error();
-    return reason.starts_with(kSnapshotWait) || (!own_.empty() && (reason.empty() || own_.front()->epoch() == 1));
+    return reasons::of(task_.status()) == TaskStatus::VOLUME_SNAPSHOT ||
+           (!own_.empty() && (task_.status().error().empty() || own_.front()->epoch() == 1));
   }
-  void wait(std::string reason) {
-    if (out_.reason.empty()) out_.reason = std::move(reason);
+  void wait(std::string reason, TaskStatus::Reason code = TaskStatus::NO_REASON) {
+    if (!out_.reason.empty()) return;
+    out_.reason = std::move(reason);
+    out_.code = code;
   }
   VolumeDemand& demand(const std::string& name) {
     return facts_.demands.try_emplace(name, VolumeDemand{waiting_, {}}).first->second;
@@ -58,9 +58,8 @@ class VolumeGate {
   void note_cause(const std::string& name) {
     const std::uint64_t index = facts_.remembered(name).opened_index;
     // The reason of its wait may reach the log after the opening.
-    const std::string& reason = task_.status().error();
-    const bool has_waited =
-        index > task_.revision() || (reason.starts_with("volume " + name + " ") && reason.ends_with(kOpeningWait));
+    const bool has_waited = index > task_.revision() || (reasons::of(task_.status()) == TaskStatus::VOLUME_OPENING &&
+                                                         facts_.remembered(name).opened_at_ns >= task_.created_at_ns());
     if (has_waited && index > out_.grounds.index) out_.grounds = {Cause::VOLUME_MOVED, {}, index};
   }
 
@@ -154,7 +153,7 @@ class VolumeGate {
     if (!can_take && keeps && is_own) return;  // it waits for the volume
     std::uint64_t& passed = facts_.memory[name].passed_version;
     if (!can_take) return void(passed = std::max(passed, task_.spec_version()));
-    wait(fmt::format("{}{} is being taken", kSnapshotWait, name));
+    wait(fmt::format("a snapshot of volume {} is being taken", name), TaskStatus::VOLUME_SNAPSHOT);
     if (!is_newer) return;
     const bool is_first = passed <= volume.covered_index() && is_spec_unused(volume);
     const std::uint64_t state_index =
@@ -202,7 +201,7 @@ class VolumeGate {
     const Node* node = facts_.placer.node(node_id);
     std::string obstacle = obstacle_for_volume(facts_, name, false, node_id);
     if (node != nullptr && facts_.is_ready(node_id) && facts_.draining.contains(node_id)) obstacle.clear();
-    if (node_id.empty()) return wait(why_no_node(name));
+    if (node_id.empty()) return wait_for_node(name);
     if (!obstacle.empty())
       return wait(fmt::format("volume {} has to begin on {}, which {}", name, facts_.hostname(node_id), obstacle));
     if (demand(name).node.empty()) demand(name).node = node_id;
@@ -210,15 +209,15 @@ class VolumeGate {
     wait(fmt::format("volume {} is being created", name));
   }
 
-  std::string why_no_node(const std::string& name) const {
-    if (!facts_.unheard.empty()) return fmt::format("volume {} is being created", name);
+  void wait_for_node(const std::string& name) {
+    if (!facts_.unheard.empty()) return wait(fmt::format("volume {} is being created", name));
     std::map<std::string, std::size_t> obstacles;
     for (const auto& [id, node] : facts_.nodes) ++obstacles[obstacle_for_volume(facts_, name, false, id)];
     std::string text = "no suitable node for volume " + name;
     for (const auto& [obstacle, count] : obstacles)
       text += fmt::format("; {} {} {}", count, count == 1 ? "node" : "nodes each",
                           obstacle.empty() ? "has no room for the task" : obstacle);
-    return text;
+    wait(std::move(text), TaskStatus::NO_SUITABLE_NODE);
   }
 
   void choose_node() {
@@ -232,7 +231,7 @@ class VolumeGate {
         continue;
       }
       if (out_.node.empty()) out_.node = volume->owner();
-      if (const std::string why = why_unusable(facts_, *volume, now_ns_); !why.empty()) wait(why);
+      if (const TaskError why = why_unusable(facts_, *volume, now_ns_); !why.text.empty()) wait(why.text, why.reason);
       note_cause(name);
       if (volume->owner() == out_.node || !out_.reason.empty()) continue;
       demand(name).node = out_.node;
@@ -285,47 +284,47 @@ class VolumeGate {
 
 }  // namespace
 
-std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
+TaskError why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
   const std::string& name = volume.spec().name();
   const std::string where = fmt::format("volume {} is on {}", name, volume.owner_hostname());
-  if (volume.removing()) return fmt::format("volume {} is being removed", name);
-  if (volume.spec().availability() != VolumeSpec::ACTIVE) return fmt::format("volume {} is paused or drained", name);
+  if (volume.removing()) return {fmt::format("volume {} is being removed", name)};
+  if (volume.spec().availability() != VolumeSpec::ACTIVE) return {fmt::format("volume {} is paused or drained", name)};
   if (const std::string later = facts.later_owner(volume); !later.empty())
-    return fmt::format(
-        "volume {0} has newer data on {1} than the log knows, as after a restore of the cluster; to go "
-        "on with that data: skein volume failover {0}",
-        name, facts.hostname(later));
+    return {
+        fmt::format("volume {0} has newer data on {1} than the log knows, as after a restore of the cluster; to go "
+                    "on with that data: skein volume failover {0}",
+                    name, facts.hostname(later))};
   if (volume.owner().empty()) return {};
   if (facts.is_lost(volume.owner())) {
     const Result<std::string> successor = successor_of(facts, volume, now_ns);
-    return fmt::format("{}, which is down; {}", where, successor ? "a copy takes over" : successor.refusal().text);
+    return {fmt::format("{}, which is down; {}", where, successor ? "a copy takes over" : successor.refusal().text)};
   }
-  if (!facts.is_ready(volume.owner())) return where + ", which does not answer";
-  if (!facts.keeps_volumes(volume.owner())) return where + ", which runs an earlier release";
-  if (volume.move().has_restores()) return fmt::format("volume {} is being restored", name);
-  if (volume.move().phase() == VolumeMove::STOPPING) return why_being_moved(facts, name, &volume.move());
+  if (!facts.is_ready(volume.owner())) return {where + ", which does not answer"};
+  if (!facts.keeps_volumes(volume.owner())) return {where + ", which runs an earlier release"};
+  if (volume.move().has_restores()) return {fmt::format("volume {} is being restored", name)};
+  if (volume.move().phase() == VolumeMove::STOPPING) return {why_being_moved(facts, name, &volume.move())};
   const VolumeReport* report = facts.report(volume.owner(), volume);
   if (report != nullptr && report->epoch() == volume.epoch() && report->mountable() && !volume.has_opening()) return {};
   if (report != nullptr && report->epoch() > volume.epoch())
-    return fmt::format(
-        "volume {0} has had a later owner than the log knows, as after a restore of the cluster; wait "
-        "for that node, or go on with a copy: skein volume failover {0}",
-        name);
+    return {
+        fmt::format("volume {0} has had a later owner than the log knows, as after a restore of the cluster; wait "
+                    "for that node, or go on with a copy: skein volume failover {0}",
+                    name)};
   if (has_lost_data(volume, report))
-    return fmt::format(
+    return {fmt::format(
         "{}, which has lost its data; mount its disk and restart skeind there, or see skein volume failover and skein "
         "volume restore",
-        where);
-  if (report != nullptr && !report->error().empty()) return where + ", which cannot open it: " + report->error();
+        where)};
+  if (report != nullptr && !report->error().empty()) return {where + ", which cannot open it: " + report->error()};
   for (const VolumeCopy& copy : volume.copies())
     if (may_have_taken_over(facts, volume, copy))
-      return fmt::format(
-          "{0}, but {1} may have taken it over since the cluster's backup; wait for that node, or give "
-          "its data up: docker node rm --force {1}",
-          where, copy.hostname());
+      return {
+          fmt::format("{0}, but {1} may have taken it over since the cluster's backup; wait for that node, or give "
+                      "its data up: docker node rm --force {1}",
+                      where, copy.hostname())};
   if (!volume.opening().source().backup().empty() && !facts.repository_problem.empty())
-    return fmt::format("volume {} cannot be restored: {}", name, facts.repository_problem);
-  return where + kOpeningWait;
+    return {fmt::format("volume {} cannot be restored: {}", name, facts.repository_problem)};
+  return {where + ", which is opening it", TaskStatus::VOLUME_OPENING};
 }
 
 VolumeVerdict verdict_on(VolumeFacts& facts, const WaitingTask& waiting, std::int64_t now_ns) {

@@ -9,6 +9,7 @@
 #include "events/base/text_encoding.h"
 #include "events/domain/local_moves.h"
 #include "events/domain/plain_backups.h"
+#include "events/domain/reasons.h"
 #include "events/domain/settings.h"
 #include "events/domain/stamp.h"
 #include "events/views/event_targets.h"
@@ -140,15 +141,20 @@ void VolumeDirector::volume_is(const ClusterVolumePtr& volume, bool removed, std
   facts_.opening_from_snapshot.erase(name);
   if (!removed && !volume->opening().source().snapshot().empty()) facts_.opening_from_snapshot.insert(name);
   facts_.plain.driver_has(name, !removed, !volume->has_opening());
-  if (before && before->has_move() && !volume->has_move() && before->epoch() == volume->epoch())
+  if (before && before->has_move() && !volume->has_move() && before->epoch() == volume->epoch()) {
     note_failure(name, before->move(), volume->move_failure(), now_ns);
+    facts_.memory[name].failed_by_companion = reasons::of_last_move(*volume) == VolumeMoveFailed::COMPANION_STAYS;
+  }
   if (!before || before->epoch() != volume->epoch()) {
     VolumeMemory& memory = facts_.memory[name];
     memory.passed_version = std::exchange(memory, {}).passed_version;
   }
   const bool has_begun_or_opened =
       before && (before->epoch() != volume->epoch() || (before->has_opening() && !volume->has_opening()));
-  if (has_begun_or_opened && volume->epoch() > 1) facts_.memory[name].opened_index = volume->revision();
+  if (has_begun_or_opened && volume->epoch() > 1) {
+    facts_.memory[name].opened_index = volume->revision();
+    facts_.memory[name].opened_at_ns = volume->updated_at_ns();
+  }
   stacks_changed_ = stacks_changed_ || !before || removed || before->spec_index() != volume->spec_index();
   backup_changed_ = backup_changed_ || knows_secret_;
   touch(name);

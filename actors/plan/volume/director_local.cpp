@@ -56,8 +56,8 @@ std::optional<Event> next_of_move(const VolumeFacts& facts, const VolumeMove& mo
   if (std::ranges::none_of(volume_homes::of_volume(*facts.cluster, move.volume()), is_home))
     failure = "it was released";
   if (failure.empty() && move.phase() != VolumeMove::INSTALLING) failure = later_obstacle(facts, move);
-  if (failure.empty()) failure = companion_failure(facts, move.volume(), move);
-  if (!failure.empty()) return local_move_ended(facts, move.volume(), failure);
+  const MoveFailure why = failure.empty() ? companion_failure(facts, move.volume(), move) : MoveFailure{failure};
+  if (!why.text.empty()) return local_move_ended(facts, move.volume(), why);
   if (move.phase() == VolumeMove::COPYING && from.copied() && companions_are_copied(facts, move.volume(), move))
     return local_move_advanced(facts, move, VolumeMove::STOPPING);
   if (move.phase() == VolumeMove::STOPPING && from.delivered() && order_for(facts, move).idle() &&
@@ -147,10 +147,11 @@ Event local_move_begun(const VolumeFacts& facts, const VolumeMove& move) {
   return event;
 }
 
-Event local_move_ended(const VolumeFacts& facts, const std::string& name, const std::string& failure) {
+Event local_move_ended(const VolumeFacts& facts, const std::string& name, const MoveFailure& failure) {
   Event event = event_for(facts.cluster->id());
   event.mutable_local_move_ended()->set_volume(name);
-  event.mutable_local_move_ended()->set_failure(failure);
+  event.mutable_local_move_ended()->set_failure(failure.text);
+  event.mutable_local_move_ended()->set_reason(failure.reason);
   return event;
 }
 

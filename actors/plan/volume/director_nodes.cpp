@@ -10,8 +10,6 @@
 namespace skein::plan {
 namespace {
 
-constexpr const char* kCompanionStays = ", which is mounted with it, has not moved";
-
 // Services that only read a plain volume do not decide where it is.
 std::vector<const SpecVersion*> deciding_specs(const VolumeFacts& facts, const std::string& name, bool is_plain) {
   std::vector<const SpecVersion*> specs;
@@ -169,15 +167,17 @@ bool companions_are_delivered(const VolumeFacts& facts, const std::string& name,
          });
 }
 
-std::string companion_failure(const VolumeFacts& facts, const std::string& name, const VolumeMove& move) {
+MoveFailure companion_failure(const VolumeFacts& facts, const std::string& name, const VolumeMove& move) {
   if (!is_copying(move) || move.has_restores()) return {};
   for (const std::string& other : facts.companions(name)) {
     if (move_of(facts, other) != nullptr || !is_stored_on(facts, other, move.from())) continue;
     const bool may_begin = move.phase() == VolumeMove::COPYING && facts.remembered(other).failed_index < move.index();
     if (may_begin) continue;
     const std::string& cause = facts.remembered(other).failure;
-    if (cause.find(kCompanionStays) != std::string::npos) return cause;  // it names the volume that failed first
-    return "volume " + other + kCompanionStays + (cause.empty() ? "" : ": " + cause);
+    // That text names the volume that failed first.
+    if (facts.remembered(other).failed_by_companion) return {cause, VolumeMoveFailed::COMPANION_STAYS};
+    return {"volume " + other + ", which is mounted with it, has not moved" + (cause.empty() ? "" : ": " + cause),
+            VolumeMoveFailed::COMPANION_STAYS};
   }
   return {};
 }

@@ -23,7 +23,7 @@ std::string problem_of(const VolumeFacts& facts, const ClusterVolume& volume, co
                        std::int64_t now_ns) {
   const bool is_busy = volume.has_move() || volume.spec().availability() != VolumeSpec::ACTIVE;
   const VolumeReport* report = facts.owner_report(volume);
-  if (std::string why = is_busy && facts.is_ready(volume.owner()) ? "" : why_unusable(facts, volume, now_ns);
+  if (std::string why = is_busy && facts.is_ready(volume.owner()) ? "" : why_unusable(facts, volume, now_ns).text;
       !why.empty())
     return why;
   if (const std::string& id = volume.opening().source().backup(); !id.empty() && volume.owner().empty())
@@ -31,7 +31,7 @@ std::string problem_of(const VolumeFacts& facts, const ClusterVolume& volume, co
   if (report == nullptr) return {};
   if (!report->error().empty()) return report->error();
   if (volume.spec().availability() == VolumeSpec::PAUSE &&
-      volume.move_failure().find(kPausedByFailure) != std::string::npos)
+      reasons::of_last_move(volume) == VolumeMoveFailed::RESTORE_PAUSED)
     return volume.move_failure();
   if (std::string why = problem_of_options(facts, volume); !why.empty()) return why;
   if (report->short_of_space()) return "its pool is nearly full; remove snapshots, or give it more space";

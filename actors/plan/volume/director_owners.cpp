@@ -148,7 +148,7 @@ class VolumeSteps {
     opening.mutable_source()->set_snapshot(volume::snapshot_name(*former));
     out_.events = owner_change(facts_, volume_, from, opening, VolumeSnapshot::BEFORE_RESTORE);
     out_.events.insert(out_.events.begin(),
-                       move_failed(volume_, "it keeps its data, because the backup cannot be restored: " + failure));
+                       move_failed(volume_, {"it keeps its data, because the backup cannot be restored: " + failure}));
     out_.cause = volume_.restored_index();
   }
 
@@ -171,14 +171,14 @@ class VolumeSteps {
     if (!volume_.has_move()) return;
     const VolumeMove& move = volume_.move();
     const MoveReport& progress = progress_of(facts_, name_, move);
-    std::string failure = facts_.is_lost(move.from()) ? move.from_hostname() + " is down"
-                          : facts_.is_lost(move.to()) ? move.to_hostname() + " is down"
-                          : report_ != nullptr && report_->known() && report_->live_epoch() != volume_.epoch()
-                              ? move.from_hostname() + " has lost the data"
-                              : progress.error();
-    if (failure.empty()) failure = companion_failure(facts_, name_, move);
-    if (!failure.empty()) {
-      out_.events = move_given_up(volume_, failure);
+    const std::string failure = facts_.is_lost(move.from()) ? move.from_hostname() + " is down"
+                                : facts_.is_lost(move.to()) ? move.to_hostname() + " is down"
+                                : report_ != nullptr && report_->known() && report_->live_epoch() != volume_.epoch()
+                                    ? move.from_hostname() + " has lost the data"
+                                    : progress.error();
+    const MoveFailure why = failure.empty() ? companion_failure(facts_, name_, move) : MoveFailure{failure};
+    if (!why.text.empty()) {
+      out_.events = move_given_up(volume_, why);
     } else if (move.phase() == VolumeMove::COPYING) {
       if (progress.copied() && companions_are_copied(facts_, name_, move))
         add().mutable_volume_move_advanced()->set_phase(VolumeMove::STOPPING);
@@ -297,21 +297,24 @@ std::vector<Event> move_begun(const ClusterVolume& volume, const VolumeMove& mov
   return events;
 }
 
-Event move_failed(const ClusterVolume& volume, const std::string& failure) {
+Event move_failed(const ClusterVolume& volume, const MoveFailure& failure) {
   Event event = event_for(volume.id());
-  event.mutable_volume_move_failed()->set_failure(failure);
+  event.mutable_volume_move_failed()->set_failure(failure.text);
+  event.mutable_volume_move_failed()->set_reason(failure.reason);
   return event;
 }
 
-std::vector<Event> move_given_up(const ClusterVolume& volume, const std::string& failure) {
+std::vector<Event> move_given_up(const ClusterVolume& volume, const MoveFailure& failure) {
   if (!is_being_reverted(volume) || volume.spec().availability() != VolumeSpec::ACTIVE)
     return {move_failed(volume, failure)};
   Event paused = event_for(volume.id());
   *paused.mutable_volume_updated()->mutable_spec() = volume.spec();
   paused.mutable_volume_updated()->mutable_spec()->set_availability(VolumeSpec::PAUSE);
-  return {move_failed(volume, fmt::format("{}; {} (to resume: docker volume update --availability active {})", failure,
-                                          kPausedByFailure, volume.spec().name())),
-          paused};
+  const std::string text = fmt::format(
+      "{}; the volume is paused, so that no old program starts with the newer data (to resume: docker volume update "
+      "--availability active {})",
+      failure.text, volume.spec().name());
+  return {move_failed(volume, {text, VolumeMoveFailed::RESTORE_PAUSED}), paused};
 }
 
 bool is_unused(const VolumeFacts& facts, const ClusterVolume& volume) {

@@ -7,12 +7,14 @@
 #include <vector>
 
 #include "actors/plan/volume/director_facts.h"
+#include "events/domain/reasons.h"
 
 namespace skein::plan {
 
-// Part of the logged failure of a restore that has paused its volume.
-inline constexpr const char* kPausedByFailure =
-    "the volume is paused, so that no old program starts with the newer data";
+struct MoveFailure {
+  std::string text = {};  // empty: none
+  VolumeMoveFailed::Reason reason = VolumeMoveFailed::NO_REASON;
+};
 
 // ---- director_nodes.cpp ----
 // Whether the node meets the constraints of the services that need the volume. `is_plain`: it has no pool.
@@ -34,7 +36,7 @@ bool companions_are_copied(const VolumeFacts& facts, const std::string& name, co
 // Whether the receiver has all their data, so that they can change the node together.
 bool companions_are_delivered(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
 // Not empty: the move of one of those volumes has failed or was cancelled, so this one must end, too.
-std::string companion_failure(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
+MoveFailure companion_failure(const VolumeFacts& facts, const std::string& name, const VolumeMove& move);
 // A plain volume on the owner of `volume` that a task mounts together with it, and would wait for; empty: none.
 std::string plain_companion_on_owner(const VolumeFacts& facts, const ClusterVolume& volume);
 VolumeMove move_between(const VolumeFacts& facts, const std::string& name, const std::string& from,
@@ -72,9 +74,9 @@ std::string problem_of_options(const VolumeFacts& facts, const ClusterVolume& vo
 std::vector<Event> owner_change(const VolumeFacts& facts, const ClusterVolume& volume, const std::string& to,
                                 const VolumeOpening& opening, std::optional<VolumeSnapshot::Kind> keeps_former);
 std::vector<Event> move_begun(const ClusterVolume& volume, const VolumeMove& move);
-Event move_failed(const ClusterVolume& volume, const std::string& failure);
+Event move_failed(const ClusterVolume& volume, const MoveFailure& failure);
 // Also pauses the volume if a revert has left old specs with it.
-std::vector<Event> move_given_up(const ClusterVolume& volume, const std::string& failure);
+std::vector<Event> move_given_up(const ClusterVolume& volume, const MoveFailure& failure);
 bool is_unused(const VolumeFacts& facts, const ClusterVolume& volume);  // so that its move or restore may end
 VolumeDecision decide_volume(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
 
@@ -113,19 +115,20 @@ std::string obstacle_to_leaving(const VolumeFacts& facts, const std::string& nam
 // Whether a drain of that node is moving the plain volume, or will try to.
 bool moves_with_drain(const VolumeFacts& facts, const std::string& name, const std::string& node_id);
 Event local_move_begun(const VolumeFacts& facts, const VolumeMove& move);
-Event local_move_ended(const VolumeFacts& facts, const std::string& name, const std::string& failure);
+Event local_move_ended(const VolumeFacts& facts, const std::string& name, const MoveFailure& failure);
 VolumeDecision decide_local_moves(VolumeFacts& facts, std::int64_t now_ns);
 
 // ---- director_gate.cpp ----
 struct VolumeVerdict {
-  std::string node = {};     // the task must go there,
-  std::string reason = {};   // or wait for this; neither: volumes do not decide
-  Grounds grounds = {};      // of the end of its wait, if a volume has caused it
-  bool is_outdated = false;  // it must be replaced
+  std::string node = {};                            // the task must go there,
+  std::string reason = {};                          // or wait for this; neither: volumes do not decide
+  Grounds grounds = {};                             // of the end of its wait, if a volume has caused it
+  bool is_outdated = false;                         // it must be replaced
+  TaskStatus::Reason code = TaskStatus::NO_REASON;  // of `reason`
 };
 VolumeVerdict verdict_on(VolumeFacts& facts, const WaitingTask& waiting, std::int64_t now_ns);
-// Why no task can use the volume now; empty: one can.
-std::string why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
+// Why no task can use the volume now; no text: one can.
+TaskError why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns);
 
 // ---- director_commands.cpp ----
 struct VolumeCommandEvents {

@@ -179,6 +179,7 @@ class PlainRestoreStep {
     VolumeMemory& memory = facts_.memory[name_];
     if (std::exchange(memory.failed_index, restore_.index()) == restore_.index()) return;
     memory.failure = ended.failure();
+    memory.failed_by_companion = false;
     memory.retry_at_ns = now_ns_ + (kFirstFetchRetry_ns << std::min(memory.failures++, kFetchRetryDoublingsMax));
   }
 
@@ -244,7 +245,7 @@ Result<std::vector<Event>> decide_plain_restore(const VolumeFacts& facts, const 
                     home.hostname(), home.volume())};
   const std::string node_id = restore.is_only_copy() ? node_for_restore(facts, *homes) : home.node_id();
   std::vector<Event> events;
-  if (is_moving) events.push_back(local_move_ended(facts, home.volume(), "the volume is being restored"));
+  if (is_moving) events.push_back(local_move_ended(facts, home.volume(), {"the volume is being restored"}));
   events.push_back(plain_restore_begun(facts, *homes, restore, node_id));
   return events;
 }

@@ -10,12 +10,6 @@
 
 namespace skein::service {
 
-// The end of the error of a task that waits for a job which is not tried again.
-inline constexpr std::string_view kWhichHasFailed = ", which has failed";
-// Likewise, for a service that does not exist, and for a cycle.
-inline constexpr std::string_view kWhichDoesNotExist = ", which does not exist";
-inline constexpr std::string_view kWhichWaitsForThis = ", which cannot start before this service";
-
 struct Dependency {
   std::string name;
   bool started = false;   // its tasks need not be healthy

@@ -65,7 +65,7 @@ Json swarm_json(const ApiContext& context) {
            {"Error", state.error}};
   put_managers(out, state, facts);
   put_cluster(out, facts);
-  for (const std::string& warning : state.warnings) out["Warnings"].push_back("WARNING: " + warning);
+  for (const NodeWarning& warning : state.warnings) out["Warnings"].push_back("WARNING: " + warning.text());
   return out;
 }
 

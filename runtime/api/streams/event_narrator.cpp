@@ -5,6 +5,7 @@
 
 #include "events/domain/canary.h"
 #include "events/domain/node.h"
+#include "events/domain/reasons.h"
 #include "events/domain/service.h"
 #include "events/domain/task_state.h"
 #include "runtime/api/json/enum_names.h"
@@ -204,7 +205,7 @@ void EventNarrator::State::observe(const std::string& id, KnownTask& task, const
                           task.spec->task().container().healthcheck().test(0) != "NONE";
   if (is_checked && before < TASK_RUNNING && status.state() == TASK_RUNNING)
     tell_container("health_status: healthy", id, task);
-  if (!is_terminal(before) && status.state() == TASK_FAILED && status.error().ends_with("unhealthy container"))
+  if (!is_terminal(before) && status.state() == TASK_FAILED && reasons::of(status) == TaskStatus::UNHEALTHY)
     tell_container("health_status: unhealthy", id, task);
   if (!is_terminal(before) && is_terminal(status.state()) && was_started)
     tell_container("die", id, task, {{"exitCode", std::to_string(status.exit_code())}});

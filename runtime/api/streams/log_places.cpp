@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "events/domain/reasons.h"
 #include "events/store/log_level.h"
 #include "runtime/query/joins.h"
 
@@ -112,7 +113,7 @@ LostPlaces lost_places(Gateway& gateway, const LogScope& scope, WallTime since) 
 std::vector<TaskPtr> tasks_with_lost_container(Gateway& gateway, const LogScope& scope, WallTime since) {
   std::vector<TaskPtr> lost;
   const auto check = [&](const TaskPtr& task) {
-    if (task && task->status().error().starts_with("the container is gone") && task->status().at_ns() >= since.ns)
+    if (task && reasons::of(task->status()) == TaskStatus::CONTAINER_GONE && task->status().at_ns() >= since.ns)
       lost.push_back(task);
   };
   gateway.read([&](const View& view) {

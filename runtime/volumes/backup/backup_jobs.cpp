@@ -133,7 +133,7 @@ Result<std::string> back_up_cluster_and_forget(const Restic& restic, const Backu
     return Refusal{Errc::fault, "it is stored, but may be incomplete: " + complete.refusal().text};
   if (const auto forgotten = order.keep_ns() > 0 ? forget_outdated(restic, *id, order) : Result<void>{}; !forgotten)
     return Refusal{Errc::fault, "it is stored, but older backups cannot be removed: " + forgotten.refusal().text};
-  return missing_images.empty() ? id : Refusal{Errc::not_found, missing_images};
+  return missing_images.empty() ? id : Refusal{Errc::not_found, missing_images, Detail::images_missing};
 }
 
 // From restic 0.15 on.

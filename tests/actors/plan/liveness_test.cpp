@@ -96,6 +96,16 @@ TEST(LivenessTest, ANewLeaderWaitsNoLongerForAManagerWhoseConnectionsBroke) {
   EXPECT_EQ(liveness.look_at_ns(), 16 * kSecondNs);
 }
 
+TEST(LivenessTest, ANewLeaderKnowsOfAShutdownInAnyWords) {
+  NodeStatus known = logged_as(NodeStatus::DISCONNECTED);
+  known.set_message("reworded");
+  known.set_reason(NodeStatus::SHUTS_DOWN);
+  Liveness liveness{{}, known, 0};
+  const std::optional<NewStatus> verdict = watch(liveness, 100 * kSecondNs).first;
+  ASSERT_TRUE(verdict);
+  EXPECT_EQ(verdict->reason, NodeStatus::WAS_SHUTTING_DOWN);
+}
+
 TEST(LivenessTest, ANewLeaderEndsTheEarlyVerdictOfTheLastOne) {
   NodeStatus known = logged_as(NodeStatus::DOWN);
   known.set_early(true);

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "events/domain/reasons.h"
 #include "events/proto/history.pb.h"
 #include "tests/actors/plan/problem_watch_fixture.h"
 #include "tests/support/parsed_delta.h"
@@ -275,14 +276,14 @@ TEST(NodeProblemsTest, ACauseThatIsCutEndsWithAMark) {
 TEST(NodeProblemsTest, WarningsOfTheLeaderAreProblemsAndUnknownReportsAreNot) {
   Node node;
   node.mutable_status()->set_state(NodeStatus::READY);
-  node.mutable_status()->set_message(
-      "the clock of this node is 2m0s ahead; two machines use the identity of this node");
+  *node.mutable_status()->add_warnings() = node_warning(NodeWarning::CLOCK_AHEAD, "two minutes");
+  *node.mutable_status()->add_warnings() = node_warning(NodeWarning::SHARED_IDENTITY, "a copy");
   ProblemList reported;
   reported.add_problems()->set_code("node-down");
   const std::vector<Problem> found = find_node_problems(node, reported);
   ASSERT_EQ(found.size(), 2U);
   EXPECT_EQ(found[0].code(), "node-clock");
-  EXPECT_EQ(found[0].why(), "the clock of this node is 2m0s ahead");
+  EXPECT_EQ(found[0].why(), "two minutes");
   EXPECT_EQ(found[1].code(), "node-identity");
 }
 

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "events/base/rng.h"
+#include "events/domain/reasons.h"
 
 namespace skein::plan {
 namespace {
@@ -81,6 +82,40 @@ TEST(ServiceProblemsTest, SteadySlotsCanBeLeftOut) {
   }
   EXPECT_GT(left_out, 2000U);
   EXPECT_GT(problems, 1000U);
+}
+
+// The same random tasks with the words of release 0.3, and with their reasons and other words.
+TEST(ServiceProblemsTest, RewordedErrorsGiveTheSameProblems) {
+  const std::array<TaskError, 5> errors{{{"no suitable node", TaskStatus::NO_SUITABLE_NODE},
+                                         {"waits for service db", TaskStatus::DEPENDENCY_NOT_UP},
+                                         {"waits for service db, which has failed", TaskStatus::DEPENDENCY_FAILED},
+                                         {"dockerexec: unhealthy container", TaskStatus::UNHEALTHY},
+                                         {"the container is gone", TaskStatus::CONTAINER_GONE}}};
+  const auto problems_in = [](const Snapshot& state) {
+    const View view = View::from_snapshot(state);
+    const ServiceTasks tasks{view.tasks()};
+    ServiceFailures failures;
+    for (const TaskPtr& task : tasks.tasks)
+      if (task->status().state() == TASK_FAILED) failures.note(*view.service("web"), task);
+    const ServiceFindings found = find_service_problems(
+        *view.service("web"), &tasks, failures, [&](const std::string& id) { return view.node(id); }, kProblemsNow_ns);
+    std::string all = std::to_string(found.look_again_ns);
+    for (const Problem& problem : found.problems) all += " " + problem.code() + " " + problem.task_id();
+    return all;
+  };
+  SeededRng rng{1};
+  for (int i = 0; i < 500; ++i) {
+    Snapshot old = view_with_random_tasks(rng).to_snapshot();
+    old.clear_state_digest();
+    Snapshot reworded = old;
+    for (int at = 0; at < old.tasks_size(); ++at) {
+      const TaskError& error = errors.at(rng.below(errors.size()));
+      old.mutable_tasks(at)->mutable_status()->set_error(error.text);
+      reworded.mutable_tasks(at)->mutable_status()->set_error("reworded");
+      reworded.mutable_tasks(at)->mutable_status()->set_reason(error.reason);
+    }
+    ASSERT_EQ(problems_in(reworded), problems_in(old)) << old.DebugString();
+  }
 }
 
 TEST(ServiceProblemsTest, AFailureOfASlotThatWasSteadyAtTheReadIsKept) {

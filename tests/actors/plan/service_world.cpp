@@ -120,7 +120,7 @@ void ServiceWorld::carry_out(const ReconcilePlan& plan) {
   if (!new_tasks.empty()) record(new_tasks);
   for (const DesiredChange& change : plan.desired_changes) {
     const Task& task = tasks.at(change.task_id);
-    record(*(change.why.empty() ? task::desire(task, change.desired) : task::evict(task, change.why)));
+    record(*(change.why.empty() ? task::desire(task, change.desired) : task::evict(task, {change.why})));
   }
   if (plan.job_due_at_ns != 0) record(*service::run_on_schedule(*service_, plan.job_due_at_ns));
   if (plan.canary) record(*canary::progress(*service_, *plan.canary));

@@ -58,13 +58,27 @@ class StartOrderTest : public testing::Test {
     status.set_exit_code(137);
     commit();
   }
+  void fail_with(const std::string& task, const TaskError& error) {
+    TaskStatus& status = *event(task).mutable_task_observed()->mutable_status();
+    status.set_state(TASK_FAILED);
+    status.set_error(error.text);
+    status.set_reason(error.reason);
+    commit();
+  }
+  // A log that has dropped the reason must find it in the text.
+  static std::string text_of(const TaskError& wait) {
+    TaskStatus status;
+    status.set_error(wait.text);
+    EXPECT_EQ(reasons::of(status), wait.reason) << wait.text;
+    return wait.text;
+  }
   // Of a task that replaces "a1" of the service "app". The tasks of this View have no node.
   std::optional<std::string> replacement_waits(const SessionTimes& sessions) const {
     Task task;
     task.set_service_id("app");
     task.set_spec_version(view.service("app")->spec_version());
     task.set_replaces("a1");
-    return RestartOrder{view, sessions, 60 * kSecondNs}.waits_for(task, view.service("app")->spec());
+    return RestartOrder{view, sessions, 60 * kSecondNs}.waits_for(task, view.service("app")->spec()).transform(text_of);
   }
   static ServiceSpec depending_on(const std::string& others) {
     ServiceSpec spec = replicas(1);
@@ -75,7 +89,7 @@ class StartOrderTest : public testing::Test {
     ServiceSpec spec;
     set_label(spec, "skein.depends-on", for_what);
     if (!stack.empty()) set_label(spec, "com.docker.stack.namespace", stack);
-    return waits_for(view, spec);
+    return text_of(waits_for(view, spec));
   }
   static ServiceSpec replicas(std::uint64_t number) {
     ServiceSpec spec;
@@ -160,7 +174,7 @@ TEST_F(StartOrderTest, ACycleIsNamed) {
   create("app", depending_on("db"));
   bear("d1", "db", 1);
   bear("a1", "app", 1);
-  EXPECT_EQ(waits_for(view, view.service("app")->spec()),
+  EXPECT_EQ(text_of(waits_for(view, view.service("app")->spec())),
             "waits for service db, which cannot start before this service");
 }
 
@@ -187,6 +201,15 @@ TEST_F(StartOrderTest, AKilledTaskIsReplacedWhenANodeHasConfirmedItsDependency) 
   EXPECT_EQ(replacement_waits({}), "waits for service db");
   EXPECT_EQ(replacement_waits({{"", 59 * kSecondNs}}), std::nullopt) << "the node may still report";
   EXPECT_EQ(replacement_waits({{"", 0}}), "");
+}
+
+TEST_F(StartOrderTest, ALostContainerIsKnownInAnyWords) {
+  create("db", replicas(1));
+  create("app", depending_on("db"));
+  bear("d1", "db", 1);
+  bear("a1", "app", 1);
+  fail_with("a1", {"reworded", TaskStatus::CONTAINER_GONE});
+  EXPECT_EQ(replacement_waits({}), "waits for service db");
 }
 
 TEST_F(StartOrderTest, ATaskThatFailedByItselfIsReplacedAtOnce) {

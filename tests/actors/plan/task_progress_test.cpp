@@ -144,6 +144,11 @@ class ProgressScript {
     std::string text;
     for (const TaskStatus& status : out.reports) {
       text += fmt::format("report {}: {}", task_state_name(status.state()), status.message());
+      if (status.error() != progress_->task()->status().error()) {
+        TaskStatus dropped = status;  // as in a log that keeps no reasons yet
+        dropped.clear_reason();
+        EXPECT_EQ(reasons::of(dropped), status.reason()) << status.error();
+      }
       if (!status.error().empty()) text += fmt::format(" ({})", status.error());
       text += "\n";
     }

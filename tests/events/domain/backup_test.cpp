@@ -59,12 +59,12 @@ TEST(BackupRuns, FailedAndOverdueBackupsAreProblems) {
     changed.set_value(value);
     settings::evolve(*state.mutable_spec(), changed);
   };
-  const auto run_at = [&](std::int64_t second, const std::string& failure) {
+  const auto run_at = [&](std::int64_t second, const std::string& failure, BackupState::Reason reason = {}) {
     const std::uint64_t index = state.backup().run() + 2;
     backup::evolve(state, backup::begin(state)->events.at(0), {index, second * kSecondNs});
     EXPECT_FALSE(backup::begin(state));
     EXPECT_TRUE(backup::end(state, index - 1, "").empty());
-    backup::evolve(state, backup::end(state, index, failure).events.at(0), {index + 1, second * kSecondNs});
+    backup::evolve(state, backup::end(state, index, failure, {}, reason).events.at(0), {index + 1, second * kSecondNs});
   };
   EXPECT_FALSE(backup::begin(state));
   set("backup.secret", "s");
@@ -75,7 +75,7 @@ TEST(BackupRuns, FailedAndOverdueBackupsAreProblems) {
   EXPECT_THAT(backup::problems(state, WallTime{1200 * kSecondNs}), ElementsAre());
   EXPECT_THAT(backup::problems(state, WallTime{1201 * kSecondNs}), ElementsAre(HasSubstr("overdue")));
   EXPECT_THAT(backup::problem(state, idle, WallTime{1201 * kSecondNs}), HasSubstr("overdue"));
-  run_at(1300, std::string{backup::kVolumesFailed} + "other");
+  run_at(1300, "another volume is missing", BackupState::PARTS_MISSING);
   EXPECT_THAT(backup::problems(state, WallTime{1301 * kSecondNs}),
               ElementsAre(HasSubstr("failed"), HasSubstr("overdue")));
   EXPECT_EQ(backup::problem(state, idle, WallTime{1301 * kSecondNs}), "");

@@ -54,7 +54,7 @@ Result<Decision> any_step(const Task& state, Rng& rng, std::int64_t at) {
     case 0:
       return task::assign(state, NodeId{rng.below(2) == 0 ? "n1" : "n2"}, {}, {});
     case 1:
-      return task::hold_back(state, rng.below(2) == 0 ? "no suitable node" : "");
+      return task::hold_back(state, {rng.below(2) == 0 ? "no suitable node" : ""});
     case 2:
       return task::desire(state, any_of(kWishes, rng));
     case 3:

@@ -72,8 +72,8 @@ Result<Decision> decide_task(const Task& state, const Block& block, const Decide
     return task::assign(state, NodeId{asked.node_id()}, {asked.networks().begin(), asked.networks().end()},
                         {asked.generic().begin(), asked.generic().end()});
   }
-  if (block.verb == "hold_back") return task::hold_back(state, block.argument);
-  if (block.verb == "evict") return task::evict(state, block.argument);
+  if (block.verb == "hold_back") return task::hold_back(state, {block.argument});
+  if (block.verb == "evict") return task::evict(state, {block.argument});
   if (block.verb == "desire") return task::desire(state, *parse_task_state(block.argument));
   if (block.verb == "observe") return task::observe(state, parsed<TaskStatus>(block, block.argument));
   if (block.verb == "orphan") return task::orphan(state, block.argument, context);

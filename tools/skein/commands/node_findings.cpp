@@ -5,29 +5,46 @@
 #include <algorithm>
 #include <cstddef>
 #include <string>
-#include <string_view>
 
-#include "actors/plan/node/node_warnings.h"
+#include "events/domain/reasons.h"
 
 namespace skein::cli {
 namespace {
 
-constexpr std::string_view kInfoWarning = "WARNING: ";
-constexpr std::string_view kRestoredManager = "this manager ";  // how the warnings about a restore begin
-constexpr std::string_view kOriginalMachine = "the machine that made the backup ";
-constexpr std::string_view kSetAside = " is set aside";
-
-// `warnings`: as the leader words them (actors/plan/node/node_warnings.h).
-void judge_node_warnings(const std::string& node, std::string_view warnings, std::vector<Finding>& out) {
-  if (warnings.starts_with(plan::kIdentityWarning))
-    out.push_back({true, fmt::format("node {}: {}", node, warnings.substr(0, warnings.find(plan::kWarningSeparator))),
-                   "its tasks run on both machines, and traffic reaches only one of them at a time",
-                   "on the copy: stop skeind, remove swarm and swarm.position in its data root, start it, and join"});
-  if (const std::size_t at = warnings.find(plan::kClockWarning); at != std::string_view::npos)
-    out.push_back({true, fmt::format("node {}: {}", node, warnings.substr(at)),
-                   "its containers and their logs have wrong times, and it may refuse valid certificates",
-                   "on that node: timedatectl set-ntp true"});
+void judge_warning(const std::string& node, const NodeWarning& warning, std::vector<Finding>& out) {
+  switch (warning.reason()) {
+    case NodeWarning::SHARED_IDENTITY:
+      return out.push_back(
+          {true, fmt::format("node {}: {}", node, warning.text()),
+           "its tasks run on both machines, and traffic reaches only one of them at a time",
+           "on the copy: stop skeind, remove swarm and swarm.position in its data root, start it, and join"});
+    case NodeWarning::CLOCK_AHEAD:
+    case NodeWarning::CLOCK_BEHIND:
+      return out.push_back({true, fmt::format("node {}: {}", node, warning.text()),
+                            "its containers and their logs have wrong times, and it may refuse valid certificates",
+                            "on that node: timedatectl set-ntp true"});
+    case NodeWarning::RESTORED:
+      return out.push_back({false, "this manager runs from a backup", warning.text(), {}});
+    case NodeWarning::ORIGINAL_SERVES:
+      return out.push_back({true, "two swarms run the same services", warning.text(), {}});
+    case NodeWarning::SET_ASIDE:
+      return out.push_back({true, warning.text(), "the node serves everything else",
+                            "see \"Set aside\" in docs/user/troubleshooting.md"});
+    default:
+      return;
+  }
 }
+
+// A daemon of 0.3 has them only among the texts of `docker info`.
+std::vector<NodeWarning> own_warnings(const Result<control::NodeStateReply>& state, const Json& info) {
+  if (state && !state->node_warnings().empty()) return {state->node_warnings().begin(), state->node_warnings().end()};
+  std::vector<NodeWarning> all;
+  for (const Json& each : info.value("Warnings", Json::array()))
+    if (each.is_string()) all.append_range(reasons::warnings({}, each.get<std::string>()));
+  return all;
+}
+
+bool is_from_leader(const NodeWarning& warning) { return warning.reason() <= NodeWarning::SHARED_IDENTITY; }
 
 // The cluster's time is that of the managers, who may be fewer than the nodes that disagree with them.
 void judge_ready_nodes(const control::Answer& answer, std::vector<Finding>& out) {
@@ -36,25 +53,18 @@ void judge_ready_nodes(const control::Answer& answer, std::vector<Finding>& out)
   for (const Node& node : answer.nodes()) {
     if (node.status().state() != NodeStatus::READY) continue;
     ++ready;
-    const std::string& message = node.status().message();
-    judge_node_warnings(node.description().hostname(), message, out);
-    if (message.find(plan::kClockWarning) != std::string::npos)
-      ++(message.find(" s ahead ") != std::string::npos ? ahead : behind);
-    else if (node.role() == MANAGER)
-      managers.push_back(node.description().hostname());
+    const std::size_t wrong_before = ahead + behind;
+    for (const NodeWarning& warning : reasons::warnings(node.status())) {
+      if (is_from_leader(warning)) judge_warning(node.description().hostname(), warning, out);
+      if (warning.reason() == NodeWarning::CLOCK_AHEAD) ++ahead;
+      if (warning.reason() == NodeWarning::CLOCK_BEHIND) ++behind;
+    }
+    if (ahead + behind == wrong_before && node.role() == MANAGER) managers.push_back(node.description().hostname());
   }
   if (2 * std::max(ahead, behind) > ready && !managers.empty())
     out.push_back(
         {true, fmt::format("the clock of most nodes differs from that of the managers {}", fmt::join(managers, ", ")),
          "the managers' clocks decide when jobs run, and which times the log shows", "check these first: timedatectl"});
-}
-
-void judge_set_aside(const Json& info, std::vector<Finding>& out) {
-  for (const Json& each : info.value("Warnings", Json::array()))
-    if (const std::string text = each.is_string() ? each.get<std::string>() : "";
-        text.starts_with(kInfoWarning) && text.find(kSetAside) != std::string::npos)
-      out.push_back({true, text.substr(kInfoWarning.size()), "the node serves everything else",
-                     "see \"Set aside\" in docs/user/troubleshooting.md"});
 }
 
 void judge_log(const LogStatus& log, std::vector<Finding>& out) {
@@ -76,19 +86,14 @@ std::vector<Finding> node_findings(Session& session) {
   std::vector<Finding> out;
   const Result<Json> info = session.engine().get("/info");
   if (!info || !info->is_object()) return out;
-  judge_set_aside(*info, out);
   const Json swarm = info->value("Swarm", Json::object());
   const bool manages = swarm.value("ControlAvailable", false);
   const std::string error = swarm.value("Error", std::string{});
   if (!manages && !error.empty()) out.push_back({true, "this node has no manager", error, {}});
-  for (const Json& each : swarm.value("Warnings", Json::array())) {
-    std::string warning = each.is_string() ? each.get<std::string>() : std::string{};
-    if (warning.starts_with(kInfoWarning)) warning.erase(0, kInfoWarning.size());
-    if (warning.starts_with(kRestoredManager)) out.push_back({false, "this manager runs from a backup", warning, {}});
-    if (warning.starts_with(kOriginalMachine)) out.push_back({true, "two swarms run the same services", warning, {}});
-    if (!manages) judge_node_warnings(info->value("Name", std::string{}), warning, out);
-  }
-  if (const Result<control::NodeStateReply> state = session.client->node_state()) judge_log(state->log(), out);
+  const Result<control::NodeStateReply> state = session.client->node_state();
+  for (const NodeWarning& warning : own_warnings(state, *info))
+    if (!manages || !is_from_leader(warning)) judge_warning(info->value("Name", std::string{}), warning, out);
+  if (state) judge_log(state->log(), out);
   if (!manages || !error.empty()) return out;
   control::Question question;
   question.set_kind(control::NODES);

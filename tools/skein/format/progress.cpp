@@ -9,8 +9,8 @@
 
 #include "events/domain/canary.h"
 #include "events/domain/job_run.h"
+#include "events/domain/reasons.h"
 #include "events/domain/service_dirty.h"
-#include "events/domain/spec/dependency.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/spec/skein_labels.h"
 #include "events/domain/task_state.h"
@@ -156,11 +156,10 @@ ProgressLine Progress::look_at_job(const Seen& seen) {
 // The error must persist for 2 s, because a deployment may just have started the job again.
 std::optional<std::string> Progress::blocked_by_failed_job(const Seen& seen, WallTime now) {
   for (const Task& task : seen.tasks.tasks()) {
-    const std::string& error = task.status().error();
-    if (!is_live(task) || !error.ends_with(service::kWhichHasFailed) || outdated(seen, task)) continue;
+    if (!is_live(task) || reasons::of(task.status()) != TaskStatus::DEPENDENCY_FAILED || outdated(seen, task)) continue;
     if (!blocked_since_) blocked_since_ = now;
     if (now.ns - blocked_since_->ns < 2 * kProgressSecond) return std::nullopt;
-    return "service " + seen.service.spec().name() + " " + error;
+    return "service " + seen.service.spec().name() + " " + task.status().error();
   }
   blocked_since_.reset();
   return std::nullopt;
