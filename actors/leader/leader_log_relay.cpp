@@ -7,11 +7,12 @@
 namespace skein {
 namespace {
 
-LogsRead ended(const std::string& order_id, const std::string& error) {
+LogsRead ended(const std::string& order_id, const std::string& error, bool refuses_reader = false) {
   auto lines = std::make_shared<wire::LogLines>();
   lines->set_order_id(order_id);
   lines->set_end(true);
   lines->set_error(error);
+  lines->set_refuses_reader(refuses_reader);
   return LogsRead{std::move(lines)};
 }
 
@@ -27,7 +28,7 @@ bool LeaderLogRelay::is_paced_by_reader(const wire::FromAgent& message) const {
 
 void LeaderLogRelay::ask(const wire::LogOrder& order, const Node& who, const LogLinesTaker& self,
                          const ToAgentSink& to_agent) {
-  if (who.role() != MANAGER) return lines_for_agent(ended(order.id(), kReaderIsNoManager), to_agent);
+  if (who.role() != MANAGER) return lines_for_agent(ended(order.id(), "only managers may read logs", true), to_agent);
   asked_[order.id()] = order.node_id();
   caf::anon_send(router_, ReadLogsOf{order, self});
 }

@@ -50,7 +50,8 @@ Result<IpPrefix> given_subnet(const IpamConfig& config, const std::vector<IpPref
     return invalid_ipam("subnet " + config.subnet() + " is too small");
   if (auto usable = check_usable_by_hosts(*subnet, config); !usable) return usable.refusal();
   if (overlaps_any(*subnet, taken))
-    return Refusal{Errc::forbidden, "invalid pool request: Pool overlaps with other one on this address space"};
+    return Refusal{Errc::forbidden, "invalid pool request: Pool overlaps with other one on this address space",
+                   Detail::subnet_taken};
   return subnet->network();
 }
 

@@ -1,5 +1,6 @@
 #include "runtime/api/api_context.h"
 
+#include "actors/ports/refused_outcome.h"
 #include "events/base/ids.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/access.h"
@@ -106,11 +107,10 @@ Caller caller_of(const Request& request) {
 }
 
 Refusal as_rpc_error(Errc code, const std::string& text) {
-  if (text.starts_with("rpc error:")) return {code, text};
   return {code, std::string{"rpc error: code = "} + rpc_code(code) + " desc = " + text};
 }
 
-Result<Outcome> submit(const ApiContext& context, Gateway& gateway, Command command, const Request& request) {
+Result<Outcome> await_outcome(const ApiContext& context, Gateway& gateway, Command command, const Request& request) {
   command.set_id(context.random_id());
   const Caller caller = caller_of(request);
   if (Result<void> may = admit_command(context.checks, context.networks, caller, command, gateway); !may)
@@ -118,9 +118,15 @@ Result<Outcome> submit(const ApiContext& context, Gateway& gateway, Command comm
   std::string warning = resolve_image(command, context.images, gateway);
   Outcome outcome = gateway.submit(std::move(command), caller);
   if (!warning.empty()) outcome.add_warnings(std::move(warning));
-  const auto code = static_cast<Errc>(outcome.code());
-  if (code != Errc::ok) return as_rpc_error(code, outcome.text());
   return outcome;
+}
+
+Result<Outcome> submit(const ApiContext& context, Gateway& gateway, Command command, const Request& request) {
+  Result<Outcome> outcome = await_outcome(context, gateway, std::move(command), request);
+  if (!outcome || outcome->code() == 0) return outcome;
+  Refusal why = refusal_in(*outcome);
+  why.text = as_rpc_error(why.code, why.text).text;
+  return why;
 }
 
 Result<nlohmann::json> body_json(const Request& request) {

@@ -65,6 +65,8 @@ std::string shown_reference(const std::string& typed);
 // Submits with a command id and the caller's identity. A refusal gets the words gRPC puts before it, as scripts that
 // were written for Docker see them: "rpc error: code = NotFound desc = ...".
 Result<Outcome> submit(const ApiContext& context, Gateway& gateway, Command command, const Request& request);
+// As submit(), but the leader's refusal is in the outcome.
+Result<Outcome> await_outcome(const ApiContext& context, Gateway& gateway, Command command, const Request& request);
 Refusal as_rpc_error(Errc code, const std::string& text);
 
 // Runs `look` against the live View and gives back what it returned.

@@ -20,7 +20,8 @@ namespace skein::build {
 namespace {
 
 Refusal missing_source(const std::string& path) {
-  return invalid(std::string{kNotInContext} + "stat " + clean_path(path).substr(1) + ": file does not exist");
+  return invalid(std::string{kNotInContext} + "stat " + clean_path(path).substr(1) + ": file does not exist",
+                 Detail::not_in_build_context);
 }
 
 Result<void> hash_bytes(int file, const std::string& path, images::Sha256& hash) {

@@ -161,7 +161,7 @@ Result<std::vector<CopySource>> ImageBuilder::sources(const Instruction& one, co
       continue;
     }
     auto found = keeps_parents ? open.finder.find_with_parents(*root, word) : open.finder.find(*root, word);
-    if (!found && !one.flag("from").empty() && found.refusal().text.starts_with(kNotInContext))
+    if (!found && !one.flag("from").empty() && found.refusal().detail == Detail::not_in_build_context)
       return invalid("file not found in " + one.flag("from") + ": " +
                      found.refusal().text.substr(kNotInContext.size()));
     if (!found) return found.refusal();

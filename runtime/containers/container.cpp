@@ -17,6 +17,7 @@
 #include "events/base/boot_id.h"
 #include "events/base/files.h"
 #include "events/base/unique_fd.h"
+#include "events/domain/reasons.h"
 #include "runtime/containers/standalone_spec.h"
 #include "runtime/input/json_text.h"
 
@@ -80,6 +81,7 @@ json to_json(const Container& c) {
                         {"init", {c.init.pid, c.init.start_time}},
                         {"monitor", {c.monitor.pid, c.monitor.start_time}},
                         {"start_error", c.start_error},
+                        {"waits_for_volumes", c.waits_for_volumes},
                         {"netns_path", c.netns_path},
                         {"anonymous_volumes", c.anonymous_volumes},
                         {"log",
@@ -128,6 +130,7 @@ Container from_json(const json& j) {
   if (const std::string boot = j.value("boot_id", ""); !boot.empty() && !boot_id().empty() && boot != boot_id())
     c.init.start_time = c.monitor.start_time = 0;
   c.start_error = j.at("start_error"), c.netns_path = j.at("netns_path");
+  c.waits_for_volumes = j.value("waits_for_volumes", reasons::waits_for_volumes(c.start_error));
   c.anonymous_volumes = j.at("anonymous_volumes").get<std::vector<std::string>>();
   const auto& log = j.at("log");
   c.log = {log.at("driver"),

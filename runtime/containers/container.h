@@ -29,7 +29,8 @@ struct Container {
   std::string dir;
   Phase phase = Phase::created;
   ProcessName init, monitor;
-  std::string start_error;  // why it cannot be started, known since it was created
+  std::string start_error;         // why it cannot be started, known since it was created
+  bool waits_for_volumes = false;  // it gets its processes when it starts; start_error is set meanwhile
   std::string netns_path;
   std::string netns_for_crun;  // the same by an open descriptor of ours; while it is created, not saved
   std::string seccomp_key;     // likewise; see SeccompCache

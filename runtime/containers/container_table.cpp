@@ -217,7 +217,7 @@ Result<Container> ContainerTable::find_container(const std::string& typed) const
   }
   if (prefixes == 1) return *by_prefix;
   if (prefixes > 1) return Refusal{Errc::invalid, "multiple IDs found with provided prefix: " + typed};
-  return Refusal{Errc::not_found, "No such container: " + typed};
+  return Refusal{Errc::not_found, "No such container: " + typed, Detail::no_such_container};
 }
 
 Result<ContainerRecord> ContainerTable::find(const std::string& typed) const {

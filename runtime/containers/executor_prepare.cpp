@@ -304,7 +304,9 @@ Result<ContainerInfo> CrunExecutor::Core::make(const Order& order, const std::st
   if (!image || ::mkdir(container.dir.c_str(), 0700) != 0) {
     const std::string error = ::strerror(errno);
     options_.claims->release(container.record.id);
-    if (!image) return Refusal{Errc::not_found, "No such image: " + request.task->spec().container().image()};
+    if (!image)
+      return Refusal{Errc::not_found, "No such image: " + request.task->spec().container().image(),
+                     Detail::no_such_image};
     return Refusal{Errc::fault, "cannot create " + container.dir + ": " + error};
   }
   auto made = make_in_place(request, *image, container, !request.standalone);

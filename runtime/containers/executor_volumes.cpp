@@ -26,12 +26,13 @@ bool still_runs(const ProcessName& name) {
 // A task is prepared while the one that it replaces still runs, which may need the same disk on another node.
 void CrunExecutor::Core::postpone_processes(const PrepareRequest& request, Container& container) {
   container.start_error = kVolumesWait;
+  container.waits_for_volumes = true;
   container.record.exit_code = kStartFailedExitCode;
   container.postponed = std::make_shared<const PrepareRequest>(request);
 }
 
 void CrunExecutor::Core::resume_postponed(const PrepareRequest& request, Container container) {
-  if (container.phase != Phase::created || container.start_error != kVolumesWait) return;
+  if (container.phase != Phase::created || !container.waits_for_volumes) return;
   postpone_processes(request, container);
   table_.put_loaded(std::move(container));
 }
@@ -51,6 +52,7 @@ Container CrunExecutor::Core::with_postponed_processes(Container prepared) {
   const Result<ContainerInfo> made = image ? make_in_place(*request, *image, container, true) : image.refusal();
   if (made) return container;
   prepared.start_error = made.refusal().text;
+  prepared.waits_for_volumes = false;
   return prepared;
 }
 

@@ -397,6 +397,8 @@ grpc::Status ControlService::SwarmInit(grpc::ServerContext* context, const contr
   if (!caller) return to_status(caller.refusal());
   const auto node_id = ports_.node.init(init_of(*request), *caller);
   note_end(*caller, __func__, node_id ? Result<void>{} : node_id.refusal());
+  if (!node_id && node_id.refusal().detail == Detail::no_advertise_address)  // docker's client adds this, too
+    return to_status(invalid(node_id.refusal().text + " - specify one with --advertise-addr"));
   if (!node_id) return to_status(node_id.refusal());
   reply->set_node_id(*node_id);
   return grpc::Status::OK;

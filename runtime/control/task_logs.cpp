@@ -58,7 +58,10 @@ class LineBatcher final : public LogClient {
       if (const ServicePtr service = view.service(of.service_id)) named.set_service_name(service->spec().name());
     });
   }
-  void missing(const MissingOutput& part) override { *batch_.add_warnings() = std::string{kLogNotice} + part.text; }
+  void missing(const MissingOutput& part) override {
+    batch_.add_notices(static_cast<std::uint32_t>(batch_.warnings_size()));
+    batch_.add_warnings("note: " + part.text);
+  }
   bool gone() override { return left_ = left_ || sink_.gone(); }
   void flush() override {
     if (!batch_.lines().empty() || !batch_.warnings().empty()) send();

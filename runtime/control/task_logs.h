@@ -20,9 +20,6 @@ struct LogSink {
   std::function<bool()> gone;
 };
 
-// A warning that begins with this names output that is gone. It does not make the reading a failure.
-inline constexpr std::string_view kLogNotice = "note: ";
-
 std::vector<std::string> services_of_stack(Gateway& gateway, const std::string& stack);  // their ids
 
 // `stack_services`: those of request.stack().

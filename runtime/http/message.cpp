@@ -60,7 +60,12 @@ Response error_response(int status, std::string_view text) {
   return plain_response(status, message.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
 }
 
-Response error_response(const Refusal& refusal) { return error_response(http_status(refusal.code), refusal.text); }
+Response error_response(const Refusal& refusal) {
+  Response response = error_response(http_status(refusal.code), refusal.text);
+  if (refusal.detail != Detail::none)
+    response.headers.emplace_back("Skein-Detail", std::to_string(static_cast<int>(refusal.detail)));
+  return response;
+}
 
 void OutStream::wait(int fd, std::chrono::milliseconds at_most) {
   constexpr std::chrono::milliseconds kWaitMax{250};

@@ -207,7 +207,7 @@ FieldChanges initial_fields(const ServiceSpec& spec, const CompareOptions& optio
   ServiceSpec blank;
   blank.set_name(spec.name());
   FieldChanges fields = compare_specs(blank, spec, options);
-  std::erase_if(fields, [](const FieldChange& field) { return field.note() == kOtherForm; });
+  std::erase_if(fields, [](const FieldChange& field) { return field.reason() == FieldChange::OTHER_FORM; });
   for (FieldChange& field : fields) {
     field.clear_restarts();
     if (field.has_after()) field.clear_before();

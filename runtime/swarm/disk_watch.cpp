@@ -37,16 +37,16 @@ std::string time_left_words(std::chrono::seconds left) {
   return "within " + std::to_string(std::chrono::ceil<std::chrono::days>(left).count()) + " days";
 }
 
-// Returns what is wrong; empty: nothing.
-std::string probe_disk(const std::string& root, bool flush, bool was_full) {
+// exhausted: the disk is full.
+Result<void> probe_disk(const std::string& root, bool flush, bool was_full) {
   struct statvfs disk = {};
-  if (::statvfs(root.c_str(), &disk) == 0 && is_disk_full(disk, was_full)) return kDiskIsFull;
+  if (::statvfs(root.c_str(), &disk) == 0 && is_disk_full(disk, was_full)) return Refusal{Errc::exhausted, kDiskIsFull};
   const UniqueFd file{::open((root + "/disk-probe").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600)};
   if (file && ::pwrite(file.get(), "\n", 1, 0) == 1 && (!flush || ::fdatasync(file.get()) == 0)) return {};
   const int error = errno;
-  if (error == ENOSPC || error == EDQUOT) return kDiskIsFull;
+  if (error == ENOSPC || error == EDQUOT) return Refusal{Errc::exhausted, kDiskIsFull};
   if (is_shortage(error)) return {};
-  return "the disk of the data root cannot be written: " + std::generic_category().message(error);
+  return Refusal{Errc::fault, "the disk of the data root cannot be written: " + std::generic_category().message(error)};
 }
 
 }  // namespace
@@ -86,7 +86,7 @@ DiskWatch::~DiskWatch() {
 // The job may outlive this object. What it posts to a closed watcher is dropped.
 void DiskWatch::probe() {
   probes_ = (probes_ + 1) % kFlushEvery;
-  const bool flush = probes_ == 0 || !trouble_.empty(), was_full = found_ == kDiskIsFull;
+  const bool flush = probes_ == 0 || !trouble_.empty(), was_full = !found_ && found_.refusal().code == Errc::exhausted;
   const auto ended = std::make_shared<std::promise<void>>();
   probing_ = ended->get_future();
   prober_->post([this, loop = loop_, root = root_, flush, was_full, ended] {
@@ -134,7 +134,7 @@ void DiskWatch::count_period() {
 }
 
 void DiskWatch::report() {
-  const std::string now = periods_ > kHangsAfter ? std::string{kDiskHangs} : found_;
+  const std::string now = periods_ > kHangsAfter ? std::string{kDiskHangs} : found_ ? "" : found_.refusal().text;
   if (std::exchange(trouble_, now) == now) return;
   reports_.post([this, now] {
     changed_(now);  // first: the daemon's own log may be on that disk

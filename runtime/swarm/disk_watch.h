@@ -12,6 +12,7 @@
 #include <optional>
 #include <string>
 
+#include "events/base/result.h"
 #include "events/proto/problems.pb.h"
 #include "runtime/swarm/disk_trend.h"
 #include "runtime/system/watcher.h"
@@ -47,9 +48,9 @@ class DiskWatch {
   const std::shared_ptr<Watcher> loop_ = std::make_shared<Watcher>();
   std::unique_ptr<WorkPool> prober_ = std::make_unique<WorkPool>(1);
   WorkPool reports_{1};
-  int probes_ = 0;     // since the last flush
-  int periods_ = 0;    // since the last probe ended; counted, so that a stopped process does not blame the disk
-  std::string found_;  // by the last probe
+  int probes_ = 0;      // since the last flush
+  int periods_ = 0;     // since the last probe ended; counted, so that a stopped process does not blame the disk
+  Result<void> found_;  // by the last probe
   std::string trouble_;
   bool is_low_ = false;
   DiskTrend bytes_, inodes_;

@@ -73,10 +73,12 @@ bool is_ip(const std::string& text) {
 
 Refusal cannot_choose(const Found& one, const Found& other) {
   const bool same = one.interface == other.interface;
-  return {Errc::invalid, "could not choose an IP address to advertise since this system has multiple addresses on " +
-                             (same ? "interface " + one.interface + " (" + one.address + " and " + other.address + ")"
-                                   : "different interfaces (" + one.address + " on " + one.interface + " and " +
-                                         other.address + " on " + other.interface + ")")};
+  return {Errc::invalid,
+          "could not choose an IP address to advertise since this system has multiple addresses on " +
+              (same ? "interface " + one.interface + " (" + one.address + " and " + other.address + ")"
+                    : "different interfaces (" + one.address + " on " + one.interface + " and " + other.address +
+                          " on " + other.interface + ")"),
+          Detail::no_advertise_address};
 }
 
 Refusal no_address(const std::string& typed, AddressFor purpose) {
@@ -112,7 +114,7 @@ std::string join_host_port(const std::string& host, const std::string& port) {
 Result<std::string> choose_address() {
   std::vector<Found> found = addresses();
   std::erase_if(found, [](const Found& one) { return !one.global || is_for_containers(one.interface); });
-  if (found.empty()) return Refusal{Errc::invalid, "could not find the system's IP address"};
+  if (found.empty()) return invalid("could not find the system's IP address", Detail::no_advertise_address);
   const auto is_on_virtual = [](const Found& one) { return is_virtual(one.interface); };
   if (!std::ranges::all_of(found, is_on_virtual)) std::erase_if(found, is_on_virtual);  // as in Docker
   if (found.size() > 1) return cannot_choose(found[0], found[1]);

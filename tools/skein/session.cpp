@@ -24,7 +24,7 @@ Printable with_own_advice(const Printable& text) {
 }  // namespace
 
 int Session::fail(const Refusal& refusal) {
-  const bool ours = refusal.text.starts_with("Cannot connect") || refusal.text.starts_with("unable to parse host");
+  const bool ours = refusal.detail == Detail::no_daemon;
   console.err << (ours ? "" : "Error response from daemon: ") << with_own_advice(refusal.text) << '\n';
   return kFailed;
 }

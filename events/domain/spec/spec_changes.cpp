@@ -74,7 +74,8 @@ struct FormSearch {
       if (restarts > explained && changes.size() == found) {
         FieldChange& change = changes.emplace_back();
         change.set_field(name == prefix ? dotted(prefix, field.name()) : name);
-        change.set_note(kOtherForm);
+        change.set_note("the same in another order or form");
+        change.set_reason(FieldChange::OTHER_FORM);
         change.set_restarts(restarts);
       }
       path.pop_back();
@@ -215,6 +216,7 @@ void FieldWalk::values(const std::string& name, const Value& a, const Value& b) 
   // A reference without a pin means a content, too.
   const bool replaced = (!a.words.empty() && !b.words.empty()) || open_lists_ > 0;
   changes_.back().set_note(!a.concealed ? "changed" : replaced ? "replaced" : a.words.empty() ? "set" : "removed");
+  if (a.concealed && replaced) changes_.back().set_reason(FieldChange::REPLACED);
 }
 
 // The fields that are not at their defaults: "type=volume source=db".

@@ -6,7 +6,7 @@
 // erased values (events/domain/erased_values.h), the values of both count as equal.
 //
 // FieldChange.restarts is the answer of service_dirty.h for that field alone; for a job it is NONE. If tasks restart
-// although no value differs (another order, a default written out), a change with kOtherForm says so. So an empty
+// although no value differs (another order, a default written out), a change with OTHER_FORM says so. So an empty
 // result means that the specs are equivalent and that no task restarts.
 // Cost: n log n in the size of the specs. Pure: any thread.
 #pragma once
@@ -22,7 +22,6 @@ namespace skein {
 using FieldChanges = std::vector<FieldChange>;
 
 inline constexpr const char* kRegistryAuthField = "registry_auth";
-inline constexpr const char* kOtherForm = "the same in another order or form";
 
 struct CompareOptions {
   // The name of a network for its id; empty: unknown, and the id is used. It must know the networks of both specs.

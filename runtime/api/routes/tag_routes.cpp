@@ -1,6 +1,7 @@
 // Tags of the cluster (events/domain/tags.h). A tag is made here, because the leader's actors do not read the past.
 #include <utility>
 
+#include "actors/ports/refused_outcome.h"
 #include "events/domain/tags.h"
 #include "events/views/ran_images.h"
 #include "runtime/api/json/json_reader.h"
@@ -32,13 +33,9 @@ Result<Tag> tag_of_moment(Gateway& gateway, std::uint64_t index) {
 }
 
 Result<void> submit_for_tag(const ApiContext& context, Gateway& gateway, Command command, const Request& request) {
-  const Result<Outcome> outcome = submit(context, gateway, std::move(command), request);
-  if (outcome) return {};
-  Refusal why = outcome.refusal();
-  constexpr std::string_view kAfterRpcWords = " desc = ";  // no script expects gRPC's words here
-  if (const std::size_t at = why.text.find(kAfterRpcWords); at != std::string::npos)
-    why.text.erase(0, at + kAfterRpcWords.size());
-  return why;
+  const Result<Outcome> outcome = await_outcome(context, gateway, std::move(command), request);
+  if (!outcome) return outcome.refusal();
+  return outcome->code() == 0 ? Result<void>{} : refusal_in(*outcome);  // no script expects gRPC's words here
 }
 
 Result<Response> create_moment_tag(const ApiContext& context, const Request& request) {

@@ -166,7 +166,7 @@ class SwarmFollower {
     node.inflow.reset();
     if (std::exchange(node.is_first, false)) --first_orders_;
     // The leader knows of this node's demotion first. The other node is not silent.
-    if (lines->error() == kReaderIsNoManager) {
+    if (lines->refuses_reader()) {
       node.failures = 1;
       return true;
     }

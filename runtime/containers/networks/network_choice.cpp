@@ -60,7 +60,8 @@ Result<void> check_config(const SubnetFacts& facts, IpamConfig& config) {
   config.set_subnet(subnet->network().text());  // "10.1.0.1/24" stands for the subnet that contains the address
   if (subnet->length() > (subnet->is_v4() ? 30U : 126U) || subnet->length() < 8)
     return Refusal{Errc::invalid, "invalid subnet " + config.subnet() + ": it is too small for containers"};
-  if (is_taken(*subnet, facts)) return refused("Pool overlaps with other one on this address space");
+  if (is_taken(*subnet, facts))
+    return Refusal{Errc::forbidden, "Pool overlaps with other one on this address space", Detail::subnet_taken};
   if (config.gateway().empty()) config.set_gateway(subnet->address(1).address_text());
   const auto gateway = IpPrefix::parse_address(config.gateway());
   if (!gateway || !subnet->contains(*gateway)) return refused("no matching subnet for gateway " + config.gateway());

@@ -46,10 +46,11 @@ Program look_at(const std::string& root, const std::string& path) {
   return S_ISREG(info.st_mode) && (info.st_mode & 0111) != 0 ? Program::fine : Program::denied;
 }
 
-Refusal cannot_exec(const std::string& program, const std::string& why) {
+Refusal cannot_exec(const std::string& program, const std::string& why, Detail detail = Detail::none) {
   return {Errc::failed_precondition,
           "OCI runtime exec failed: exec failed: unable to start container process: exec: \"" + program + "\": " + why +
-              ": unknown"};
+              ": unknown",
+          detail};
 }
 
 Result<void> check_program(const std::string& program, const Texts& env, const std::string& dir,
@@ -57,7 +58,8 @@ Result<void> check_program(const std::string& program, const Texts& env, const s
   if (program.find('/') != std::string::npos) {
     const auto found = look_at(root, program.front() == '/' ? program : dir + "/" + program);
     if (found == Program::denied) return cannot_exec(program, std::string{kDenied});
-    if (found == Program::missing) return cannot_exec(program, "stat " + program + ": no such file or directory");
+    if (found == Program::missing)
+      return cannot_exec(program, "stat " + program + ": no such file or directory", Detail::no_such_program);
     return {};
   }
   std::istringstream dirs{value_in(env, "PATH")};
@@ -67,7 +69,8 @@ Result<void> check_program(const std::string& program, const Texts& env, const s
     if (found == Program::fine) return {};
     denied = denied || found == Program::denied;
   }
-  return cannot_exec(program, denied ? std::string{kDenied} : "executable file not found in $PATH");
+  if (denied) return cannot_exec(program, std::string{kDenied});
+  return cannot_exec(program, "executable file not found in $PATH", Detail::no_such_program);
 }
 
 // runc refuses a relative path, too; crun takes it from the root.
@@ -149,9 +152,6 @@ json check_process_of(json process, const Texts& argv, const Container& containe
   return process;
 }
 
-int refused_exit_code(const Refusal& refusal) {
-  const bool is_of_program = refusal.text.find(": exec: \"") != std::string::npos;
-  return is_of_program && refusal.text.find(kDenied) == std::string::npos ? 127 : 126;
-}
+int refused_exit_code(const Refusal& refusal) { return refusal.detail == Detail::no_such_program ? 127 : 126; }
 
 }  // namespace skein

@@ -20,6 +20,7 @@ RevertReply progress_of(const Record& record, const RevertStep& step) {
   progress.set_text(plan::step_text(step));
   progress.set_name(step.name());
   const Command& command = step.command();
+  progress.set_restores_volume(command.has_restore_volume());
   const ServiceSpec& spec =
       command.has_create_service() ? command.create_service().spec() : command.update_service().spec();
   if (spec.name().empty() || service::is_job(spec)) return reply;

@@ -127,7 +127,7 @@ Result<void> RegistryClient::connect() {
   }
   if (!reply) {
     Refusal refusal = scrubbed(reply.refusal());
-    if (!access_.insecure && access_.mirror.empty() && refusal.text.ends_with(kServerHasNoTls))
+    if (!access_.insecure && access_.mirror.empty() && refusal.detail == Detail::server_has_no_tls)
       refusal.text += "; to use it without TLS, start skeind with --insecure-registry " + access_.reference.domain;
     return refusal;
   }

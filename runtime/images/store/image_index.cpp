@@ -34,7 +34,7 @@ std::optional<std::string> by_id(const References& references, const std::string
 
 Refusal no_such_image(const std::string& typed) {
   const auto reference = is_sha256(typed) ? Result<Reference>{Refusal{}} : parse_tagged_reference(typed);
-  return {Errc::not_found, "No such image: " + (reference ? reference->familiar() : typed)};
+  return {Errc::not_found, "No such image: " + (reference ? reference->familiar() : typed), Detail::no_such_image};
 }
 
 Result<std::string> ImageIndex::resolve(const std::string& typed) const {

@@ -59,11 +59,12 @@ bool is_loopback_host(const std::string& host) {
 }
 
 // `detail` may name a proxy, so it is not shown. OpenSSL reads "HTTP/" as the header of a TLS record.
-std::string failure_text(CURLcode code, std::string_view detail) {
+Refusal transfer_failure(const std::string& call, CURLcode code, std::string_view detail) {
   if (code == CURLE_SSL_CONNECT_ERROR && detail.find("wrong version number") != std::string_view::npos)
-    return std::string{kServerHasNoTls};
+    return {Errc::unavailable, call + ": server gave HTTP response to HTTPS client", Detail::server_has_no_tls};
   const bool no_authorities = code == CURLE_SSL_CACERT_BADFILE && ::access(system_authorities_file(), R_OK) != 0;
-  return std::string{curl_easy_strerror(code)} + (no_authorities ? "; install the package ca-certificates" : "");
+  return {Errc::unavailable,
+          call + ": " + curl_easy_strerror(code) + (no_authorities ? "; install the package ca-certificates" : "")};
 }
 
 bool is_redirect(long status) {
@@ -324,8 +325,7 @@ Result<HttpReply> HttpFetch::once(const HttpRequest& request, const std::string&
   if (exchange.refusal) return *exchange.refusal;
   std::string verb = request.form.empty() ? "Get" : "Post";
   if (!request.method.empty()) verb = request.method.front() + lower_case(request.method.substr(1));
-  if (code != CURLE_OK)
-    return Refusal{Errc::unavailable, verb + " \"" + shown_url(url) + "\": " + failure_text(code, detail.data())};
+  if (code != CURLE_OK) return transfer_failure(verb + " \"" + shown_url(url) + "\"", code, detail.data());
   curl_easy_getinfo(curl_, CURLINFO_RESPONSE_CODE, &exchange.reply.status);
   return std::move(exchange.reply);
 }

@@ -17,9 +17,6 @@
 
 namespace skein::images {
 
-// The end of a refusal's text if the server answered without TLS. Docker has the same message.
-inline constexpr std::string_view kServerHasNoTls = "server gave HTTP response to HTTPS client";
-
 struct HttpReply {
   long status = 0;
   std::multimap<std::string, std::string> headers;    // names in lower case

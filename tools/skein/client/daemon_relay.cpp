@@ -37,7 +37,8 @@ std::string control_socket_beside(const std::string& host) {
 }
 
 Refusal relay_fault() {
-  return {Errc::fault, "Cannot connect: no local socket can be created: " + std::generic_category().message(errno)};
+  return {Errc::fault, "Cannot connect: no local socket can be created: " + std::generic_category().message(errno),
+          Detail::no_daemon};
 }
 
 }  // namespace
@@ -86,9 +87,11 @@ std::optional<Refusal> DaemonRelay::failure_at(const std::string& host) {
   if (relay == nullptr || host != relay->host()) return std::nullopt;
   const std::shared_ptr<const std::string> why = relay->failure_.get();
   const DaemonAddress& address = relay->address_;
-  return Refusal{Errc::unavailable, fmt::format("Cannot connect to the Skein daemon at {}{}: {}", address.host,
-                                                address.chosen_by.empty() ? "" : " (from " + address.chosen_by + ")",
-                                                why ? *why : "the connection has ended")};
+  return Refusal{Errc::unavailable,
+                 fmt::format("Cannot connect to the Skein daemon at {}{}: {}", address.host,
+                             address.chosen_by.empty() ? "" : " (from " + address.chosen_by + ")",
+                             why ? *why : "the connection has ended"),
+                 Detail::no_daemon};
 }
 
 void DaemonRelay::await_client() {

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <charconv>
 #include <cstdio>
 #include <istream>
 #include <memory>
@@ -30,7 +31,19 @@ struct Exchange {
   bool stopped = false;
   std::size_t gathered_max = 0;
   std::string gathered{};
+  Detail detail = Detail::none;
 };
+
+std::size_t on_header(char* bytes, std::size_t size, std::size_t count, void* self) {
+  constexpr std::string_view kName = "Skein-Detail: ";
+  const std::string_view line{bytes, size * count};
+  if (line.starts_with(kName)) {
+    unsigned char number = 0;
+    std::from_chars(line.data() + kName.size(), line.data() + line.size(), number);
+    static_cast<Exchange*>(self)->detail = static_cast<Detail>(number);
+  }
+  return line.size();
+}
 
 std::size_t on_bytes(char* bytes, std::size_t size, std::size_t count, void* self) {
   auto& exchange = *static_cast<Exchange*>(self);
@@ -81,6 +94,8 @@ void prepare(CURL* curl, const EngineClient::Call& call, const std::string& sock
   set(CURLOPT_USERAGENT, "skein/" SKEIN_VERSION);
   set(CURLOPT_WRITEFUNCTION, &on_bytes);
   set(CURLOPT_WRITEDATA, &exchange);
+  set(CURLOPT_HEADERFUNCTION, &on_header);
+  set(CURLOPT_HEADERDATA, &exchange);
   if (call.upload != nullptr) {
     set(CURLOPT_UPLOAD, 1L);
     set(CURLOPT_READFUNCTION, &on_upload);
@@ -135,10 +150,10 @@ Errc errc_of(long status) {
 }
 
 // The daemon's {"message": ...} as a refusal.
-Refusal refusal_of(long status, const std::string& body) {
+Refusal refusal_of(long status, const std::string& body, Detail detail = Detail::none) {
   const Json json = ordered_json_or_null(body);
   const bool told = json.is_object() && json.contains("message") && json["message"].is_string();
-  return {errc_of(status), told ? json["message"].get<std::string>() : "status " + std::to_string(status)};
+  return {errc_of(status), told ? json["message"].get<std::string>() : "status " + std::to_string(status), detail};
 }
 
 UniqueFd connect_to(const std::string& path) {
@@ -161,7 +176,8 @@ EngineClient::EngineClient(std::string host, std::string version, const char* da
 
 Result<EngineClient> EngineClient::to_docker(const std::string& host) {
   if (!host.starts_with(kUnixPrefix) || host.size() == kUnixPrefix.size())
-    return Refusal{Errc::invalid, "unable to parse host " + host + ": only unix://PATH is supported"};
+    return Refusal{Errc::invalid, "unable to parse host " + host + ": only unix://PATH is supported",
+                   Detail::no_daemon};
   const auto about = EngineClient{host, "", kDockerd}.get("/version");
   if (!about) return about.refusal();
   int major = 0, minor = 0;
@@ -201,7 +217,7 @@ Result<void> EngineClient::perform(const Call& call, const Take& take, const std
   if (code != CURLE_OK) return Refusal{Errc::unavailable, ::curl_easy_strerror(code)};
   long status = 0;
   ::curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
-  if (status >= 400) return refusal_of(status, exchange.error_body);
+  if (status >= 400) return refusal_of(status, exchange.error_body, exchange.detail);
   look(curl.get());
   return {};
 }

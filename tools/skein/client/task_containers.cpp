@@ -3,6 +3,7 @@
 #include <ostream>
 
 #include "events/base/text_encoding.h"
+#include "events/domain/reasons.h"
 #include "tools/skein/format/json_part.h"
 
 namespace skein::cli {
@@ -24,8 +25,9 @@ Result<Json> inspect_container(const Session& session, const std::string& typed)
   Result<Json> of_task = engine.get("/containers/task:" + percent_encode(typed) + "/json");
   if (is_id_prefix && !of_task && of_task.refusal().code == Errc::unavailable)
     return Refusal{Errc::unavailable,
-                   of_task.refusal().text + " For a container of this node, type more digits of its id."};
-  return !of_task && of_task.refusal().text.starts_with("No such container: task:") ? named : of_task;
+                   of_task.refusal().text + " For a container of this node, type more digits of its id.",
+                   of_task.refusal().detail};
+  return !of_task && reasons::of(of_task.refusal()) == Detail::no_such_container ? named : of_task;
 }
 
 Result<std::string> container_id_of(Session& session, const std::string& typed) {

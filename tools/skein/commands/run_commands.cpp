@@ -9,7 +9,9 @@
 #include <optional>
 #include <ostream>
 
+#include "actors/ports/start_failure.h"
 #include "events/base/text_encoding.h"
+#include "events/domain/reasons.h"
 #include "tools/skein/client/exec_session.h"
 #include "tools/skein/client/image_pull.h"
 #include "tools/skein/flags/flag_values.h"
@@ -189,7 +191,7 @@ Result<std::string> make(Session& session, const RunFlags& flags, const Names& w
   if (!body) return body.refusal();
   const std::string path = "/containers/create?name=" + percent_encode(flags.name);
   auto made = session.engine().post(path, *body);
-  if (!made && made.refusal().text.starts_with("No such image")) {
+  if (!made && reasons::of(made.refusal()) == Detail::no_such_image) {
     session.console.err << "Unable to find image '" << words.front() << "' locally\n";
     if (pull_image(session, words.front(), "", &session.console.err) != kDone) return made.refusal();
     made = session.engine().post(path, *body);
@@ -203,10 +205,8 @@ Result<std::string> make(Session& session, const RunFlags& flags, const Names& w
 // As docker: what could not be made or started is told apart from what ended badly.
 int not_begun(Session& session, const Refusal& refusal) {
   session.fail(refusal);
-  if (refusal.text.find("permission denied") != std::string::npos) return 126;
-  return refusal.text.find("not found") != std::string::npos || refusal.text.find("no such file") != std::string::npos
-             ? 127
-             : kBadUsage;
+  const int code = exit_code_of_failed_start(refusal.text);
+  return code == 126 || code == 127 ? code : kBadUsage;
 }
 
 int run_attached(Session& session, const RunFlags& flags, const std::string& id) {

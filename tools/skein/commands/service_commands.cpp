@@ -32,7 +32,7 @@ struct ChangeFlags {
 
 // Flags that are no value of theirs are misuse (125), a spec that makes no sense is a failure (1).
 int refuse(Session& session, const Refusal& refusal) {
-  return refusal.text.starts_with("invalid argument") ? session.misuse(refusal.text) : session.complain(refusal.text);
+  return refusal.code == Errc::invalid ? session.misuse(refusal.text) : session.complain(refusal.text);
 }
 
 void warn(Session& session, const Outcome& outcome) {

@@ -38,7 +38,7 @@ void judge_kernel(const MachineFacts& facts, std::vector<Finding>& out) {
 }
 
 // A finding without its consequence: which firewall probably drops the packets of containers, and what helps.
-Finding firewall_finding(const OtherFirewalls& firewalls) {
+Finding firewall_finding(const OtherFirewalls& firewalls, bool drops_both_directions) {
   constexpr const char* kDrops = "another firewall drops forwarded packets";
   const auto of_chain = [&](const std::string& chain) -> Finding {
     return {
@@ -51,8 +51,8 @@ Finding firewall_finding(const OtherFirewalls& firewalls) {
     return {true, fmt::format("{} (firewalld)", kDrops), "",
             "on this machine: firewall-cmd --permanent --zone=trusted --add-interface=docker0 "
             "--add-interface=skgwbridge --add-interface=br-+ && firewall-cmd --reload"};
-  if (firewalls.has_user_rules)
-    return {true, "rules in DOCKER-USER drop forwarded packets", "",
+  if (firewalls.has_user_rules)  // that chain is there to restrict one direction
+    return {drops_both_directions, "rules in DOCKER-USER drop forwarded packets", "",
             "if that is not intended, see iptables -S DOCKER-USER"};
   if (!firewalls.other_chains.empty()) return of_chain(firewalls.other_chains.front());
   return {true, fmt::format("{} (iptables)", kDrops), "", "on this machine: iptables -A DOCKER-USER -j SKEIN-FORWARD"};
@@ -69,14 +69,12 @@ void judge_forwarding(const MachineFacts& facts, std::vector<Finding>& out) {
                    "machines on one of them can reach the others through it",
                    "unless it is meant to be a router: iptables -P FORWARD DROP"});
   if (seen.leads_out && seen.leads_in) return;
-  Finding finding = seen.is_on ? firewall_finding(firewalls)
+  Finding finding = seen.is_on ? firewall_finding(firewalls, !seen.leads_out && !seen.leads_in)
                                : Finding{true, "net.ipv4.ip_forward is off", "", "systemctl restart skeind"};
   if (!seen.leads_out) finding.consequence = "containers on this node cannot reach other machines";
   if (!seen.leads_in)
     finding.consequence +=
         std::string{seen.leads_out ? "" : "; "} + "other machines cannot reach containers on this node";
-  // That chain is there to restrict one direction.
-  if (finding.what.starts_with("rules in DOCKER-USER") && (seen.leads_out || seen.leads_in)) finding.is_fault = false;
   out.push_back(std::move(finding));
 }
 

@@ -74,7 +74,8 @@ Result<Mount::Type> parse_mount_type(const std::string& text) {
   if (word == "bind") return Mount::BIND;
   if (word == "volume") return Mount::VOLUME;
   if (word == "tmpfs") return Mount::TMPFS;
-  return invalid("invalid MountType: \"" + text + "\"");
+  // No misuse of the flag: docker leaves the type to the daemon, which refuses it.
+  return Refusal{Errc::failed_precondition, "invalid MountType: \"" + text + "\""};
 }
 
 void put_label(const std::string& text, google::protobuf::RepeatedPtrField<Label>& into) {

@@ -89,11 +89,7 @@ Set drop_publish(Spec& spec, const Text& text) {
 
 Set put_mount(Spec& spec, const Text& text) {
   auto mount = parse_mount(text);
-  if (!mount) {
-    // Docker leaves the type to the daemon, which refuses it.
-    const bool by_daemon = mount.refusal().text.starts_with("invalid MountType");
-    return Refusal{by_daemon ? Errc::failed_precondition : Errc::invalid, mount.refusal().text};
-  }
+  if (!mount) return mount.refusal();
   *container_of(spec).add_mounts() = std::move(*mount);
   return {};
 }

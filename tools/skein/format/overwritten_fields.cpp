@@ -16,7 +16,7 @@ FieldChanges changed_values(ServiceSpec before, ServiceSpec after) {
       for (FileReference& reference : *references) reference.clear_content();
   }
   FieldChanges changes = compare_specs(before, after);
-  std::erase_if(changes, [](const FieldChange& change) { return change.note() == kOtherForm; });
+  std::erase_if(changes, [](const FieldChange& change) { return change.reason() == FieldChange::OTHER_FORM; });
   return changes;
 }
 

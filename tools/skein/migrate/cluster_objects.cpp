@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "events/domain/reasons.h"
 #include "runtime/api/json/network_json.h"
 #include "runtime/api/json/service_support.h"
 #include "runtime/containers/oci/templates.h"
@@ -50,7 +51,7 @@ Result<ServiceSpec> service_spec_of(const MigrationStep& service) {
   return read_body(service.body, "ServiceSpec", new_service_from_json);
 }
 
-bool is_subnet_taken(const Refusal& refusal) { return refusal.text.find("Pool overlaps") != std::string::npos; }
+bool is_subnet_taken(const Refusal& refusal) { return reasons::of(refusal) == Detail::subnet_taken; }
 
 std::string other_subnet_note(const Json& network) {
   std::string subnets;

@@ -9,8 +9,6 @@
 namespace skein::cli {
 namespace {
 
-constexpr const char* kInterrupted = "interrupted";
-
 // Uploads of images report an error in a line of the response.
 Result<void> upload_from(EngineClient& to, const EngineClient::Call& call) {
   std::string error;
@@ -24,9 +22,9 @@ Result<void> upload_from(EngineClient& to, const EngineClient::Call& call) {
 
 }  // namespace
 
-Refusal interrupted() { return {Errc::unavailable, kInterrupted}; }
+Refusal interrupted() { return {Errc::unavailable, "interrupted", Detail::interrupted}; }
 
-bool is_interrupted(const Refusal& refusal) { return refusal.text == kInterrupted; }
+bool is_interrupted(const Refusal& refusal) { return refusal.detail == Detail::interrupted; }
 
 ArchiveSource download_of(EngineClient& from, EngineClient::Call call) {
   return [&from, call = std::move(call)](const EngineClient::Take& take) { return from.stream(call, take); };
