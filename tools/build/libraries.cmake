@@ -51,10 +51,9 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   list(APPEND skein_options "SHELL:-include events/base/format.h")
 endif()
 
-# skein_library(NAME [ONE_BY_ONE] [DEPS ...]): the current folder's sources that are no tests become library NAME.
-# ONE_BY_ONE: no batches, so that a program can replace single sources (tests/sim/mutants).
+# skein_library(NAME [DEPS ...]): the current folder's sources that are no tests become library NAME.
 function(skein_library name)
-  cmake_parse_arguments(arg "ONE_BY_ONE" "" "DEPS" ${ARGN})
+  cmake_parse_arguments(arg "" "" "DEPS" ${ARGN})
   skein_sources(sources)
   list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
   if(NOT sources)
@@ -63,9 +62,7 @@ function(skein_library name)
     target_link_libraries(${name} INTERFACE ${arg_DEPS})
     return()
   endif()
-  if(NOT arg_ONE_BY_ONE)
-    skein_batches(sources ${name} ${sources})
-  endif()
+  skein_batches(sources ${name} ${sources})
   add_library(${name} STATIC ${sources})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
   target_compile_options(${name} PRIVATE ${skein_options})

@@ -21,8 +21,21 @@ elseif(SKEIN_MOLD)
   set(skein_quick_link -fuse-ld=mold)
 endif()
 
+# These run for each record, task or request, and get -O2. All other code spends its time in system calls and libraries.
+# It gets -O1 without the passes that take longest, which compiles in two thirds of the time. It must not get -Og: the
+# linker keeps one copy of each template, and the hot code may call that one.
+set(skein_hot_targets skein_base skein_proto_hot skein_domain skein_views skein_store skein_raft skein_proof skein_plan
+                      skein_http skein_query)
+set(skein_cool_flags -O1)
+if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
+  list(APPEND skein_cool_flags -fno-inline-functions-called-once --param=max-inline-insns-single=20 -fno-tree-pta
+       -fno-ipa-modref -fno-thread-jumps -Wno-maybe-uninitialized)
+  # In KiB. GCC would collect its garbage several times for each batch before it reaches this size.
+  add_compile_options(--param=ggc-min-heapsize=1048576)
+endif()
+
 if(SKEIN_KIND STREQUAL "release")
-  set(skein_kind_flags -O2 -g1)
+  set(skein_kind_flags "$<IF:$<IN_LIST:$<TARGET_PROPERTY:NAME>,${skein_hot_targets}>,-O2,${skein_cool_flags}>" -g1)
   set(skein_test_flags ${skein_quick_flags} -g0)  # most of a test runs once
 elseif(SKEIN_KIND STREQUAL "debug")
   set(skein_kind_flags -O0 -g)
@@ -43,7 +56,7 @@ elseif(SKEIN_KIND STREQUAL "arm64")  # cross-compiled with arm64.cmake, to be ru
 else()
   message(FATAL_ERROR "SKEIN_KIND is '${SKEIN_KIND}'; use release, debug, asan, tsan or arm64")
 endif()
-add_compile_options(${skein_kind_flags})
+add_compile_options("${skein_kind_flags}")
 # All libraries are static. With -fPIC alone, GCC would inline no function that a shared library could replace.
 add_compile_options(-fno-semantic-interposition)
 add_compile_definitions(SKEIN_VERSION="${PROJECT_VERSION}")

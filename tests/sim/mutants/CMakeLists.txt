@@ -1,4 +1,4 @@
-# Broken copies of what ships, in one program; the linker takes them before the libraries' own.
+# Broken copies of what ships, in one program with its own copy of the other sources of Raft and the simulator.
 set(script ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${script})
 execute_process(COMMAND ${Python3_EXECUTABLE} -B ${script} --files OUTPUT_VARIABLE files COMMAND_ERROR_IS_FATAL ANY)
@@ -10,7 +10,12 @@ add_custom_command(
   DEPENDS ${script} ${sound})
 set_source_files_properties(${broken} PROPERTIES COMPILE_OPTIONS -w)
 
-skein_test(mutants_test DEPS skein_sim TIMEOUT 600)
+file(GLOB others CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/events/raft/*.cpp ${PROJECT_SOURCE_DIR}/tests/sim/*.cpp)
+list(FILTER others EXCLUDE REGEX "_test\\.cpp$")
+list(REMOVE_ITEM others ${sound})
+skein_batches(others mutants_others ${others})
+
+skein_test(mutants_test DEPS skein_store TIMEOUT 600)
 set(by_hand ${PROJECT_SOURCE_DIR}/tests/events/raft)
-target_sources(mutants_test PRIVATE ${broken} ${CMAKE_CURRENT_BINARY_DIR}/mutants.inc
+target_sources(mutants_test PRIVATE ${broken} ${others} ${CMAKE_CURRENT_BINARY_DIR}/mutants.inc
                ${by_hand}/machine.cpp ${by_hand}/paper_test.cpp ${by_hand}/single_voter_test.cpp)
