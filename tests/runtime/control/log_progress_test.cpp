@@ -1,9 +1,7 @@
-// `log verify` and `log replay` while they last: what terminals, pipes and older daemons show, and callers that go.
+// `log verify` and `log replay` while they last: what terminals and pipes show, and callers that go.
 #include <gmock/gmock.h>
 #include <grpcpp/create_channel.h>
 #include <grpcpp/security/credentials.h>
-#include <grpcpp/security/server_credentials.h>
-#include <grpcpp/server_builder.h>
 
 #include <future>
 #include <thread>
@@ -44,28 +42,6 @@ class LogProgressCalls : public ControlFixture {
   std::promise<void> reading_;
 };
 
-// Knows only the calls that have always been there.
-class EarlierDaemon final : public control::Control::Service {
- public:
-  explicit EarlierDaemon(const std::string& path) {
-    grpc::ServerBuilder builder;
-    builder.AddListeningPort("unix:" + path, grpc::InsecureServerCredentials());
-    builder.RegisterService(this);
-    server_ = builder.BuildAndStart();
-  }
-  grpc::Status Verify(grpc::ServerContext*, const control::VerifyRequest*, control::VerifyReport* reply) override {
-    reply->set_records(7);
-    return grpc::Status::OK;
-  }
-  grpc::Status Replay(grpc::ServerContext*, const control::ReplayRequest*, control::ReplayReport* reply) override {
-    reply->set_index(7);
-    return grpc::Status::OK;
-  }
-
- private:
-  std::unique_ptr<grpc::Server> server_;
-};
-
 TEST_F(LogProgressCalls, ATerminalShowsTheProgressUntilTheEnd) {
   const Ran piped = skein({"log", "replay"});
   EXPECT_EQ(piped.err, "");
@@ -77,16 +53,6 @@ TEST_F(LogProgressCalls, ATerminalShowsTheProgressUntilTheEnd) {
   const Ran verified = skein({"log", "verify"});
   EXPECT_EQ(verified.err, shown.err);
   EXPECT_THAT(verified.out, StartsWith("16 records verified in "));
-}
-
-TEST_F(LogProgressCalls, ADaemonOfAnEarlierReleaseAnswersWithoutProgress) {
-  stop();
-  const EarlierDaemon daemon{path_};
-  err_terminal_ = true;
-  const Ran verified = skein({"log", "verify"});
-  EXPECT_EQ(verified.out, "7 records verified in 0.00 s: the chain is intact\n");
-  EXPECT_EQ(verified.err, "");
-  EXPECT_THAT(skein({"log", "replay"}).out, HasSubstr("the live state at index 7\n"));
 }
 
 TEST_F(LogProgressCalls, ARefusalIsThatOfTheCall) {

@@ -1,40 +1,12 @@
 #include "tools/skein/client/checked_filters.h"
 
-#include <algorithm>
 #include <string_view>
 
-#include "events/views/event_targets.h"
 #include "runtime/event_stream/event_filters.h"
 #include "runtime/history/filter_check.h"
-#include "tools/skein/flags/log_filters.h"
 
 namespace skein::cli {
 namespace {
-
-control::SubscribeRequest request_for_check() {
-  control::SubscribeRequest request;
-  request.set_check_filters(true);
-  request.set_records_max(1);  // for a daemon that does not know check_filters
-  return request;
-}
-
-bool needs_new_daemon(const std::string& filter) {
-  const std::string_view key = std::string_view{filter}.substr(0, filter.find('='));
-  const std::size_t size = filter.size() - key.size() - 1;
-  if (key == "id" || key == "command") return size == kPrintedIdSize || (key == "command" && size == kShortestIdSize);
-  return key == "by" || key == "stack" || key == "secret" || key == "object";
-}
-
-Result<void> check_release(Session& session, const std::vector<std::string>& filters) {
-  const auto filter = std::ranges::find_if(filters, needs_new_daemon);
-  if (filter == filters.end()) return {};
-  control::SubscribeRequest probe = request_for_check();
-  probe.add_filter("by=" + std::string{kByPeople});
-  const auto known = session.client->subscribe(probe, [](const control::RecordBatch&) { return true; });
-  if (known || known.refusal().code != Errc::invalid) return {};
-  return Refusal{Errc::failed_precondition,
-                 "this version of skeind cannot search for " + *filter + "; ask a manager of version 0.3 or later"};
-}
 
 // "principal=node2" -> "principal=node ID", for each node with that hostname.
 std::vector<std::string> node_principals(Session& session, const std::string& filter) {
@@ -52,12 +24,13 @@ std::vector<std::string> node_principals(Session& session, const std::string& fi
 
 Result<std::vector<std::string>> checked_filters(Session& session, const std::vector<std::string>& typed,
                                                  bool follows) {
-  auto filters = log_filters(typed);
+  auto filters = event_filters(typed);
   if (!filters) return filters;
-  if (auto able = check_release(session, *filters); !able) return able.refusal();
-  control::SubscribeRequest check = request_for_check();
-  const auto as_typed = event_filters(typed);
-  for (const std::string& filter : *as_typed) {
+  if (auto valid = check_filter_forms(*filters); !valid) return valid.refusal();
+  control::SubscribeRequest check;
+  check.set_check_filters(true);
+  check.set_records_max(1);
+  for (const std::string& filter : std::vector{*filters}) {
     const std::vector<std::string> of_nodes = node_principals(session, filter);
     filters->insert(filters->end(), of_nodes.begin(), of_nodes.end());
     if (of_nodes.empty() && names_something(filter)) check.add_filter(filter);

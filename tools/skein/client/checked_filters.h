@@ -7,9 +7,8 @@
 
 namespace skein::cli {
 
-// As log_filters(); the hostname of a node also stands for its principal, as on a terminal. Unless the caller
-// `follows`, and so may wait for it, a name that the log does not have is invalid.
-// failed_precondition: the daemon is of an earlier release, and would not find what a filter means.
+// Parses them (runtime/event_stream/event_filters.h); the hostname of a node also stands for its principal, as on a
+// terminal. invalid: no log can match a filter; or this log lacks a name, unless the caller `follows` and may wait for it.
 Result<std::vector<std::string>> checked_filters(Session& session, const std::vector<std::string>& typed, bool follows);
 
 }  // namespace skein::cli

@@ -65,24 +65,6 @@ grpc::Status follow(grpc::ClientContext& context, grpc::ClientReader<Message>& r
   });
 }
 
-// A daemon of an earlier release does not know every call. Its own refusals have details.
-bool is_unknown_call(const grpc::Status& status) {
-  return status.error_code() == grpc::StatusCode::UNIMPLEMENTED && status.error_details().empty();
-}
-
-// By the call that tells the progress if somebody wants to know it, else by the one that every daemon knows.
-template <class Report, class WithProgress, class Plain>
-grpc::Status fetch_report(Report& report, const ControlClient::ShowProgress& progress,
-                          const WithProgress& with_progress, const Plain& plain) {
-  if (progress) {
-    grpc::ClientContext context;
-    const grpc::Status status = follow(context, *with_progress(context), progress, report);
-    if (!is_unknown_call(status)) return status;
-  }
-  grpc::ClientContext context;
-  return plain(context);
-}
-
 }  // namespace
 
 struct ControlClient::State {
@@ -104,8 +86,6 @@ struct ControlClient::State {
     ChangeReport whole;
     const auto take = [&whole](const ChangeReport& page) { return whole.MergeFrom(page), true; };
     const grpc::Status status = drain<ChangeReport>(context, reader, take);
-    if (is_unknown_call(status))
-      return Refusal{Errc::unimplemented, "this daemon cannot compare specs: that needs Skein 0.3 or later"};
     if (!status.ok()) return refusal(status);
     return whole;
   }
@@ -185,18 +165,20 @@ Result<void> ControlClient::subscribe(const control::SubscribeRequest& request,
 Result<control::VerifyReport> ControlClient::verify(const control::VerifyRequest& request,
                                                     const ShowProgress& progress) {
   control::VerifyReport report;
-  const grpc::Status status = fetch_report(
-      report, progress, [&](auto& context) { return state_->stub->VerifyWithProgress(&context, request); },
-      [&](auto& context) { return state_->stub->Verify(&context, request, &report); });
+  grpc::ClientContext context;
+  const grpc::Status status =
+      progress ? follow(context, *state_->stub->VerifyWithProgress(&context, request), progress, report)
+               : state_->stub->Verify(&context, request, &report);
   if (!status.ok()) return state_->refusal(status);
   return report;
 }
 
 Result<control::ReplayReport> ControlClient::replay(const ShowProgress& progress) {
   control::ReplayReport report;
-  const grpc::Status status = fetch_report(
-      report, progress, [&](auto& context) { return state_->stub->ReplayWithProgress(&context, {}); },
-      [&](auto& context) { return state_->stub->Replay(&context, {}, &report); });
+  grpc::ClientContext context;
+  const grpc::Status status = progress
+                                  ? follow(context, *state_->stub->ReplayWithProgress(&context, {}), progress, report)
+                                  : state_->stub->Replay(&context, {}, &report);
   if (!status.ok()) return state_->refusal(status);
   return report;
 }
@@ -233,7 +215,7 @@ Result<void> ControlClient::check_rules(const Command& command) {
   *request.mutable_command() = command;
   Outcome outcome;
   const grpc::Status status = state_->stub->CheckRules(&context, request, &outcome);
-  if (status.error_code() == grpc::StatusCode::UNIMPLEMENTED) return {};  // release 0.3
+  if (status.error_code() == grpc::StatusCode::UNIMPLEMENTED) return {};  // a daemon of the previous release
   if (!status.ok()) return state_->refusal(status);
   if (outcome.code() == 0) return {};
   return Refusal{static_cast<Errc>(outcome.code()), outcome.text()};
@@ -274,18 +256,13 @@ Result<void> ControlClient::revert(const RevertRequest& request, const std::func
   grpc::ClientContext context;
   state_->add_reason(context);
   const auto reader = state_->stub->Revert(&context, request);
-  const grpc::Status status = drain<RevertReply>(context, *reader, take);
-  if (is_unknown_call(status))
-    return Refusal{Errc::unimplemented, "this daemon cannot revert: that needs Skein 0.3 or later"};
-  return state_->result(status);
+  return state_->result(drain<RevertReply>(context, *reader, take));
 }
 
 Result<EraseReport> ControlClient::plan_erasure(const EraseRequest& request) {
   grpc::ClientContext context;
   EraseReport report;
   const grpc::Status status = state_->stub->PlanErasure(&context, request, &report);
-  if (is_unknown_call(status))
-    return Refusal{Errc::unimplemented, "this daemon is of an earlier release, and cannot erase values"};
   if (!status.ok()) return state_->refusal(status);
   return report;
 }

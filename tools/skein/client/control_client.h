@@ -20,7 +20,7 @@ struct WhyReport {
   std::string id, name;
   std::vector<control::WhyStep> steps;
   bool cut_short = false;
-  control::Explanation explanation;  // empty from a daemon before 0.3
+  control::Explanation explanation;
 };
 
 class ControlClient {
@@ -38,7 +38,7 @@ class ControlClient {
   Result<Snapshot> copy_state(const control::Moment& at);
   Result<void> subscribe(const control::SubscribeRequest& request,
                          const std::function<bool(const control::RecordBatch&)>& take);
-  // `progress` is called several times a second, unless the daemon is of an earlier release.
+  // `progress` is called several times a second.
   using ShowProgress = std::function<void(const LogProgress&)>;
   Result<control::VerifyReport> verify(const control::VerifyRequest& request, const ShowProgress& progress = {});
   Result<control::ReplayReport> replay(const ShowProgress& progress = {});
@@ -47,7 +47,6 @@ class ControlClient {
   Result<EraseReport> plan_erasure(const EraseRequest& request);
   Result<EraseReport> erase(const EraseRequest& request);
   Result<WhyReport> why(const control::WhyRequest& request);
-  // Errc::unimplemented: the daemon is of a release without these calls.
   Result<ChangeReport> diff(const control::DiffRequest& request);
   Result<ChangeReport> service_history(const control::ServiceHistoryRequest& request);
   Result<PinnedImage> pin_image(const Command& command);

@@ -76,7 +76,7 @@ Result<std::vector<std::string>> ssh_words_for(const std::string& address) {
 
 Refusal refusal_of_upgrade(const std::string& answer) {
   const std::string status = answer.substr(std::min(answer.find(' '), answer.size()), 5);
-  if (status == " 404 ") return link_failure("it is not Skein 0.3 or later");
+  if (status == " 404 ") return link_failure("it is not Skein");
   const std::string body = answer.substr(answer.find("\r\n\r\n") + 4);
   const Json json = ordered_json_or_null(body);
   const bool is_told = json.is_object() && json.contains("message") && json["message"].is_string();

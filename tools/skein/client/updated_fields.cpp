@@ -28,9 +28,9 @@ void UpdatedFields::look_at(const google::protobuf::RepeatedPtrField<Record>& re
 }
 
 void UpdatedFields::ask(const control::ChangedFieldsRequest& request) {
-  if (!answers_ || request.index().empty()) return;
+  if (request.index().empty()) return;
   const Result<ChangeReport> report = session_.client->changed_fields(request);
-  if (!report) return void(answers_ = report.refusal().code != Errc::unimplemented);
+  if (!report) return;
   for (const ObjectChange& object : report->objects()) {
     std::string names = field_names({object.fields().begin(), object.fields().end()});
     if (object.values_erased()) names += names.empty() ? "perhaps erased values" : ", perhaps erased values";

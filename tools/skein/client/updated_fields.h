@@ -1,7 +1,7 @@
 // UpdatedFields: the names of the fields that updates in the log have changed. An update's event has only the new spec,
 // so the daemon is asked, once for each batch of records that has updates.
 //
-// If the daemon cannot answer (0.2), there are no names. Threads: one.
+// If the daemon cannot answer, there are no names. Threads: one.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -25,7 +25,6 @@ class UpdatedFields {
   void ask(const control::ChangedFieldsRequest& request);
 
   Session& session_;
-  bool answers_ = true;
   std::map<std::pair<std::uint64_t, std::string>, std::string> names_;  // by index and id
 };
 

@@ -42,7 +42,7 @@ int create_token(Session& session, const TokenFlags& flags) {
   }
   const auto made = session.engine().post("/skein/v1/access", wanted);
   if (!made) return session.fail(made.refusal());
-  if (!flags.scopes.empty() && !made->contains("Scopes")) {  // release 0.3 has ignored them
+  if (!flags.scopes.empty() && !made->contains("Scopes")) {  // a daemon of the previous release has ignored them
     if (const auto gone = remove_token(session, flags.name); !gone) return session.fail(gone.refusal());
     return session.complain("--scope needs a newer version of skeind; no token was created");
   }

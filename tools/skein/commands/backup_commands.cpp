@@ -114,8 +114,7 @@ int restore(Session& session, const RestoreFlags& flags, bool& is_open) {
     session.console.out << "This node is restored and is the only manager.\n";
   else
     session.console.out << "This node is restored and locked. Unlock it with `skein swarm unlock`.\n";
-  if (outcome->is_object())  // release 0.2 does not say it
-    explain_restore(session.console.out, *outcome, !flags.from.with_data || flags.from.keep_nodes);
+  explain_restore(session.console.out, *outcome, !flags.from.with_data || flags.from.keep_nodes);
   return kDone;
 }
 

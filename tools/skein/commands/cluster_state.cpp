@@ -4,7 +4,6 @@
 
 #include <CLI/CLI.hpp>
 #include <memory>
-#include <utility>
 
 #include "events/domain/settings.h"
 
@@ -27,14 +26,6 @@ int list_of_cluster(Session& session, const ReadFlags& flags, const std::functio
   const auto answer = session.ask(question);
   if (!answer) return session.fail(answer.refusal());
   return session.show(rows(answer->cluster()), *options);
-}
-
-Result<Outcome> submit_to_newer_leader(Session& session, Command command) {
-  Result<Outcome> outcome = session.client->submit(std::move(command));
-  const bool unknown = !outcome && (outcome.refusal().text == "the command is empty" ||
-                                    outcome.refusal().text == "this command cannot be given from here");
-  if (!unknown) return outcome;
-  return Refusal{Errc::failed_precondition, "this needs a newer version of skein on all managers; update them first"};
 }
 
 std::vector<Finding> setting_findings(Session& session) {

@@ -12,9 +12,6 @@ namespace skein::cli {
 void add_list_of_cluster(CLI::App& command, Session& session, int (*list)(Session&, const ReadFlags&));
 int list_of_cluster(Session& session, const ReadFlags& flags, const std::function<Listing(const Cluster&)>& rows);
 
-// For a command that release 0.2 does not know: the refusal says so.
-Result<Outcome> submit_to_newer_leader(Session& session, Command command);
-
 // Reads the unlock key from the input. Returns the exit status.
 int unlock_swarm(Session& session);
 

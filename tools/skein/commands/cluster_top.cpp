@@ -137,8 +137,6 @@ int cluster_top(Session& session, const ClusterTopFlags& flags) {
   if (!flags.node.empty()) path += "&node=" + percent_encode(flags.node);
   for (;; session.console.pause(kTopPause)) {
     const Result<Json> usage = session.engine().get(path);
-    if (!usage && usage.refusal().text == "page not found")
-      return session.complain("skein top without a container needs release 0.3 on this manager");
     if (!usage) return session.fail(usage.refusal());
     if (flags.watch && session.console.terminal) session.console.out << "\x1b[H\x1b[2J";
     const int code = show_top_answer(session, *usage, flags, *options);

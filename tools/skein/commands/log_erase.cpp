@@ -125,12 +125,12 @@ std::vector<std::string> erasure_shortfalls(const EraseReport& report) {
   if (current > 0 && past == 0)
     texts.emplace_back("the current spec still has all values; replace the value first, or add --only-output");
   if (report.lacks_level())
-    texts.emplace_back("output stays on the nodes until all managers run 0.4; then erase again");
+    texts.emplace_back("output stays on the nodes until all managers are upgraded; then erase again");
   for (const ManagerErasure& node : report.nodes())
     texts.push_back("node " + node.hostname() +
                     (node.reachable()
                          ? " is still erasing output; its daemon's log says if it cannot"
-                         : " is down or runs an earlier release, and erases output when it is back with 0.4"));
+                         : " is down or runs an earlier release, and erases output when it is back and upgraded"));
   for (const ManagerErasure& manager : report.managers())
     if (!has_finished_erasing(manager, report.last_erasure()))
       texts.push_back("manager " + (manager.hostname().empty() ? manager.node_id() : manager.hostname()) +

@@ -47,7 +47,7 @@ int verify_by_daemon(Session& session, const VerifyFlags& flags) {
   print_verified(session, {report->records(), report->payloads(), report->snapshots()}, report->seconds(),
                  report->deep());
   if (flags.deep && !report->deep())
-    return session.complain("This daemon is of an earlier release: payloads and snapshots were not checked");
+    return session.complain("Payloads and snapshots were not checked: that needs a manager's own log");
   return kDone;
 }
 

@@ -11,7 +11,6 @@
 #include "events/domain/backup_scope.h"
 #include "events/domain/image_pins.h"
 #include "events/domain/settings.h"
-#include "tools/skein/commands/cluster_state.h"
 
 namespace skein::cli {
 namespace {
@@ -62,12 +61,12 @@ Result<Outcome> submit_for_backup(Session& session, const Command& command) {
 int back_up_now(Session& session) {
   Command command;
   command.mutable_begin_backup();
-  auto begun = submit_to_newer_leader(session, command);
+  auto begun = session.client->submit(command);
   if (!begun && begun.refusal().code == Errc::conflict)
     session.console.err << "Waiting for the end of the backup that is under way.\n";
   while (!begun && begun.refusal().code == Errc::conflict) {
     session.console.pause(4 * kBackupPollPause);
-    begun = submit_to_newer_leader(session, command);
+    begun = session.client->submit(command);
   }
   if (!begun) return session.fail(begun.refusal());
   for (;; session.console.pause(kBackupPollPause)) {

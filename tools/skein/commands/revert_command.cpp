@@ -13,7 +13,6 @@
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/client/restore_wait.h"
 #include "tools/skein/client/service_wait.h"
-#include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/format/revert_text.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/machine/ssh_client.h"
@@ -190,7 +189,7 @@ std::optional<int> carry_out_revert(Session& session, const RevertFlags& flags, 
 int cancel_revert(Session& session) {
   Command command;
   command.mutable_cancel_revert();
-  if (const auto done = submit_to_newer_leader(session, std::move(command)); !done) return session.fail(done.refusal());
+  if (const auto done = session.client->submit(std::move(command)); !done) return session.fail(done.refusal());
   session.console.out << "The revert was cancelled. The steps that it has done stay.\n";
   return kDone;
 }

@@ -37,7 +37,7 @@ std::map<std::string, ListedRoute> routes_in(const control::Answer& answer) {
 Result<RouteStatus> ask_route_status(Session& session) {
   Command command;
   command.mutable_read_route_status();
-  const Result<Outcome> outcome = submit_to_newer_leader(session, std::move(command));
+  const Result<Outcome> outcome = session.client->submit(std::move(command));
   if (!outcome) return outcome.refusal();
   return outcome->route_status();
 }

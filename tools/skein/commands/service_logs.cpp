@@ -70,8 +70,7 @@ class Prefixes {
 
   std::string of(const std::string& task_id) {
     if (flags_.raw) return "";
-    auto known = names_.find(task_id);
-    if (known == names_.end()) known = names_.emplace(task_id, look_up(task_id)).first;
+    const auto known = names_.try_emplace(task_id, task_id).first;
     width_ = std::max(width_, known->second.size());
     return fmt::format("{:<{}}    | ", known->second, width_);
   }
@@ -88,16 +87,6 @@ class Prefixes {
     question.add_typed(node_id);
     if (const auto answer = session_.ask(question)) known->second = hostname_of(*answer, node_id);
     return known->second;
-  }
-  // For a daemon of release 0.2, whose lines have no source.
-  std::string look_up(const std::string& task_id) const {
-    control::Question question;
-    question.set_kind(control::TASKS);
-    question.add_typed(task_id);
-    const auto answer = session_.ask(question);
-    if (!answer || answer->tasks().empty()) return flags_.no_trunc ? task_id : short_id(task_id);
-    const Task& task = answer->tasks(0);
-    return with_id(task_label(*answer, task), task_id) + "@" + hostname_of(*answer, task.node_id());
   }
 
   Session& session_;
@@ -126,12 +115,6 @@ bool print_warnings(Session& session, const control::LogBatch& batch) {
 }
 
 Result<void> put_subject(Session& session, const LogFlags& flags, control::LogsRequest& request) {
-  if (flags.is_stack || !flags.grep.empty()) {
-    const auto node = session.client->node_state();
-    if (!node) return node.refusal();
-    if (node->engine_version().starts_with("0.1.") || node->engine_version().starts_with("0.2."))
-      return Refusal{Errc::unimplemented, "--grep and the logs of a stack need a manager with Skein 0.3 or later"};
-  }
   if (flags.is_stack) {
     if (Result<void> valid = check_stack_name(flags.typed); !valid) return valid;
     request.set_stack(flags.typed);

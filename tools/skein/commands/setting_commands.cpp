@@ -27,7 +27,7 @@ int change_setting(Session& session, std::string name, std::string value) {
   Command command;
   command.mutable_change_setting()->set_name(name);
   command.mutable_change_setting()->set_value(value);
-  if (const auto done = submit_to_newer_leader(session, std::move(command)); !done) return session.fail(done.refusal());
+  if (const auto done = session.client->submit(std::move(command)); !done) return session.fail(done.refusal());
   session.console.out << name << ' ' << value << '\n';
   return kDone;
 }

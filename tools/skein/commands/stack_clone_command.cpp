@@ -16,7 +16,6 @@
 #include "events/views/ran_images.h"
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/client/service_wait.h"
-#include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/compose/stack_clone.h"
 #include "tools/skein/compose/stack_deployment.h"
 #include "tools/skein/compose/stack_name.h"
@@ -153,7 +152,7 @@ Result<void> CloneRun::prepare() {
   if (!clone_.volumes.empty()) {
     Command command;
     command.mutable_read_volume_status();
-    const Result<Outcome> answer = submit_to_newer_leader(session_, std::move(command));
+    const Result<Outcome> answer = session_.client->submit(std::move(command));
     if (!answer) return answer.refusal();
     statuses = answer->volume_status();
   }

@@ -35,8 +35,6 @@
 namespace skein::cli {
 namespace {
 
-constexpr std::uint32_t kCheckedRemovalLevel = 2;  // of the log: every manager checks RemoveService.expected_revision
-
 struct DeployFlags {
   std::vector<std::string> files;
   std::string name, resolve_image = "always";
@@ -87,18 +85,7 @@ Result<void> try_on_copy(Session& session, const StackParts& parts, const StackO
 Result<StackObjects> check_unchanged(Session& session, const StackParts& parts, const std::string& typed) {
   const auto since = state_moment(session, typed);
   if (!since) return since.refusal();
-  auto objects = objects_unchanged_since(parts, access_of(session), *since);
-  if (!objects) return objects;
-  const control::Answer& services = objects->at(control::SERVICES);
-  if (services_to_prune(parts, services).empty()) return objects;
-  control::DiffRequest present;  // its answer has the level that all managers can read
-  present.mutable_from()->set_index(services.index());
-  *present.mutable_to() = present.from();
-  const auto state = session.client->diff(present);
-  if (!state && state.refusal().code != Errc::unimplemented) return state.refusal();
-  if (state && state->log_level() >= kCheckedRemovalLevel) return objects;
-  return Refusal{Errc::invalid,
-                 "--if-unchanged-since can remove services only when all managers run Skein 0.3 or later"};
+  return objects_unchanged_since(parts, access_of(session), *since);
 }
 
 int deploy(Session& session, const DeployFlags& flags, StackParts parts, const StackObjects* checked) {

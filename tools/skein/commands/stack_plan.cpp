@@ -99,7 +99,7 @@ void print_plan_text(Terminal& console, const StackParts& parts, const ChangeRep
     console.out << printable("\nTo deploy this plan, replace --plan by --if-unchanged-since {}\n", report.from_index());
 }
 
-// The copy has no images, so the real manager says what their names mean. One of release 0.3 pins none.
+// The copy has no images, so the real manager says what their names mean. One of the previous release pins none.
 ClusterAccess with_real_images(Session& session, ClusterAccess copy) {
   copy.submit = [&session, submit = copy.submit](Command command) -> Result<Outcome> {
     if (!command.has_update_service()) return submit(std::move(command));

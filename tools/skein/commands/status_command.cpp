@@ -31,7 +31,7 @@ Listing problem_rows(const Json& status) {
     const std::int64_t age_ns = status_time_at(status, "Time") - status_time_at(problem, "Since");
     Cell since{human_duration(std::max<std::int64_t>(age_ns, 0))};
     // Nothing logs the beginning of these two, so they are dated by the last record.
-    if (text("Code") == "no-leader" || text("Code") == "status-unknown") since.text = "at most " + lower(since.text);
+    if (text("Code") == "no-leader") since.text = "at most " + lower(since.text);
     since.json = text("Since");
     out.add({Cell{text("Severity"), text("Severity") == "critical" ? Style::bad : Style::busy}, text("Kind"),
              text("Name"), std::move(since), text("What"), text("Why"), text("Code"), text("ID"), text("TaskID")});
@@ -48,8 +48,6 @@ int show_status(Session& session, const ReadFlags& flags) {
   if (question.at().has_index()) path += "?index=" + std::to_string(question.at().index());
   if (question.at().has_time_ns()) path += "?time=" + percent_encode(rfc3339(WallTime{question.at().time_ns()}));
   const Result<Json> status = session.engine().get(path);
-  if (!status && status.refusal().text == "page not found")
-    return session.complain("skein status needs release 0.3 on this manager");
   if (!status) return session.fail(status.refusal());
   const bool is_well = status->at("Problems").empty();
   if (!is_well) {

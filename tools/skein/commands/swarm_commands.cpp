@@ -257,8 +257,6 @@ void add_reconnect(CLI::App& swarm, Session& session) {
   command->add_option("address", *address, "HOST[:PORT]")->required();
   act(*command, session, [=, &session] {
     const auto done = session.engine().post("/skein/v1/reconnect?addr=" + percent_encode(*address));
-    if (!done && done.refusal().text == "page not found")
-      return session.complain("skein swarm reconnect needs release 0.3 on this node");
     if (!done) return session.fail(done.refusal());
     session.console.out << "This node is connected to its swarm.\n";
     return kDone;

@@ -152,7 +152,7 @@ int disk_usage(Session& session, const std::string& format) {
   if (!format.empty()) return session.show(out, *options);  // scripts get Docker's rows
   const auto state = session.client->node_state();
   const LogStatus log = state ? state->log() : LogStatus{};
-  if (log.first_index() == 0) return session.show(out, *options);  // not a manager, or of an earlier release
+  if (log.first_index() == 0) return session.show(out, *options);  // not a manager
   const std::string records = std::to_string(log.records());
   out.add({"Event Log", records, records, decimal_size(static_cast<std::int64_t>(log.file_bytes())), decimal_size(0)});
   const int code = session.show(out, *options);

@@ -39,8 +39,6 @@ int tag_moment(Session& session, const std::string& name, const ReadFlags& flags
   Json wanted{{"Name", name}};
   if (*index != 0) wanted["Index"] = *index;
   const auto made = session.engine().post("/skein/v1/tags", wanted);
-  if (!made && made.refusal().text == "page not found")
-    return session.complain("tags need a newer version of skein on all managers; update them first");
   if (!made) return session.fail(made.refusal());
   session.console.out << printable("{} is index {}\n", name, made->value("Index", std::uint64_t{0}));
   return kDone;
@@ -70,7 +68,7 @@ int remove_moment_tags(Session& session, const std::vector<std::string>& names) 
   for (const std::string& name : names) {
     Command command;
     command.mutable_remove_tag()->set_name(name);
-    if (const auto done = submit_to_newer_leader(session, std::move(command)); !done)
+    if (const auto done = session.client->submit(std::move(command)); !done)
       code = session.fail(done.refusal());
     else
       session.console.out << name << '\n';

@@ -9,7 +9,6 @@
 
 #include "runtime/api/json/cluster_volume_json.h"
 #include "runtime/api/json/volume_words.h"
-#include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/volume_move_wait.h"
 #include "tools/skein/commands/volume_requests.h"
 #include "tools/skein/flags/typed_words.h"
@@ -37,7 +36,7 @@ int move_plain_volume(Session& session, const VolumeChangeFlags& flags, const st
   body.set_service(flags.service);
   body.set_node_id(node_id);
   body.set_cancel(flags.cancel);
-  const auto outcome = submit_to_newer_leader(session, std::move(command));
+  const auto outcome = session.client->submit(std::move(command));
   if (!outcome) return session.fail(outcome.refusal());
   if (flags.cancel || flags.detach || outcome->index() == 0) return print_volume_name(session, flags.name);
   return await_move(session, flags.name, nullptr, outcome->index(), node_id);

@@ -55,7 +55,7 @@ int release_volumes(Session& session, const ReleaseFlags& flags) {
     command.mutable_release_volume()->set_volume(volume);
     command.mutable_release_volume()->set_service(flags.service);
     command.mutable_release_volume()->set_node_id(*node);
-    if (const auto done = submit_to_newer_leader(session, std::move(command)); !done) {
+    if (const auto done = session.client->submit(std::move(command)); !done) {
       code = session.fail(done.refusal());
     } else {
       session.console.out << volume << '\n';

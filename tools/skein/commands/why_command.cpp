@@ -89,9 +89,6 @@ int answer_why(Session& session, std::optional<control::Kind> kind, const WhyFla
     for (const control::WhyStep& step : report->steps) print_events(console, step.record());
   } else if (flags.records) {
     print_why_records(console, *report);
-  } else if (report->explanation.sentence().empty()) {
-    console.err << "This daemon is of a release before 0.3. It lists records, and may name the wrong cause.\n";
-    print_why_records(console, *report);
   } else {
     print_explanation(console, report->explanation);
   }

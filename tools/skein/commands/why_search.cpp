@@ -12,8 +12,7 @@ namespace skein::cli {
 namespace {
 
 constexpr std::array kExplained{control::SERVICES, control::NODES, control::TASKS};
-constexpr const char* kRefusedBefore03 = "why needs a task, a service or a node";
-constexpr std::array kExplainedSince03{control::SECRETS, control::CONFIGS, control::NETWORKS};
+constexpr std::array kExplainedIfListed{control::SECRETS, control::CONFIGS, control::NETWORKS};
 // A stack is first, because it may exist.
 constexpr std::array kSearchedInLog{kWhyOfStack,      control::SERVICES, control::NODES,   control::TASKS,
                                     control::SECRETS, control::CONFIGS,  control::NETWORKS};
@@ -88,7 +87,7 @@ Result<bool> find_in_lists(Session& session, control::WhyRequest& request, std::
     request.set_kind(kind);
     return listed;
   }
-  for (const control::Kind kind : kExplainedSince03) {
+  for (const control::Kind kind : kExplainedIfListed) {
     const Result<bool> listed = wanted ? Result<bool>{false} : is_listed(session, request, kind);
     if (!listed || !*listed) continue;  // the user may not be allowed to list them
     request.set_kind(kind);
@@ -107,12 +106,7 @@ Result<bool> find_in_lists(Session& session, control::WhyRequest& request, std::
 
 Result<WhyReport> explain_first_match(Session& session, control::WhyRequest request,
                                       std::optional<control::Kind> wanted) {
-  if (wanted && wanted != control::TASKS) {  // no other names to look for
-    Result<WhyReport> report = explain_as(session, request, *wanted);
-    if (report || report.refusal().text != kRefusedBefore03) return report;
-    return Refusal{Errc::unimplemented,
-                   "this daemon is of a release before 0.3, and explains only tasks, services and nodes"};
-  }
+  if (wanted && wanted != control::TASKS) return explain_as(session, request, *wanted);  // no other names to look for
   const auto there = find_in_lists(session, request, wanted);
   if (!there) return there.refusal();
   if (*there) return session.client->why(request);
@@ -122,8 +116,6 @@ Result<WhyReport> explain_first_match(Session& session, control::WhyRequest requ
     if (session.console.terminal && kind == wanted.value_or(control::SERVICES))
       session.console.err << request.typed() << " does not exist now; searching the log for it ..." << std::endl;
     report = explain_as(session, request, kind);
-    const bool is_newer_kind = std::ranges::find(kExplained, kind) == kExplained.end();
-    if (!report && is_newer_kind && report.refusal().text == kRefusedBefore03) continue;
     if (report || report.refusal().code != Errc::not_found) return report;
   }
   return wanted ? report : Refusal{Errc::not_found, "no such task, service or node: " + request.typed()};

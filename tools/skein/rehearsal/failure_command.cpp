@@ -25,7 +25,7 @@ Result<void> learn_unreachable(Session& session, outage::Facts& facts) {
   return {};
 }
 
-// A daemon of release 0.2 cannot say, and a rule may forbid the question. The report then says what was not checked.
+// A rule may forbid the question. The report then says what was not checked.
 void learn_images(Session& session, const View& view, outage::Facts& facts) {
   const std::vector<std::string> images = outage::images_to_locate(view);
   facts.images.emplace();

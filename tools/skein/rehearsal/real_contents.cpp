@@ -6,7 +6,6 @@
 namespace skein::cli {
 namespace {
 
-// With the file's own labels, so that a leader of release 0.2, which ignores compare_with, changes nothing either.
 Command comparison_of(bool secret, const File& real, const std::string& content, const std::string& data) {
   Command command;
   const auto fill = [&](auto& body) {
