@@ -9,7 +9,6 @@
 #include "runtime/api/api_context.h"
 #include "runtime/api/json/network_json.h"
 #include "runtime/api/json/node_json.h"
-#include "runtime/api/json/record_json.h"
 #include "runtime/api/json/service_json.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/reader_gateway.h"
@@ -24,6 +23,8 @@
 #include "runtime/console/service_output.h"
 #include "runtime/console/timeline.h"
 #include "runtime/console/why_page.h"
+#include "runtime/event_stream/log_line.h"
+#include "runtime/input/json_text.h"
 
 namespace skein {
 namespace {
@@ -115,7 +116,8 @@ Result<Json> record(const PageRequest& page) {
   const auto found = page.gateway.record(LogIndex{wanted->value_or(0)});
   if (!found) return found.refusal();
   Json out = Json::array();
-  for (Json& line : record_lines(**found)) out.push_back(std::move(line));
+  for (int event = 0; event < (*found)->events_size(); ++event)
+    out.push_back(ordered_json_or_null(log_line(**found, event)));
   return out;
 }
 

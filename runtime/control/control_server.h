@@ -1,8 +1,8 @@
 // ControlServer: the daemon's control socket, for the skein CLI and for programs that follow the log.
 //
 // One unix socket speaks two protocols: gRPC (events/proto/control.proto) and plain HTTP, so that
-// `curl --unix-socket control.sock http://x/skein/v1/log?from=1` works too. HTTP clients are given to `http`; give it
-// an HttpServer whose routes are the engine API's (they hold /skein/v1/log). Who asks is told by the kernel
+// `curl --unix-socket control.sock http://x/skein/v2/log?from=1` works too. HTTP clients are given to `http`; give it
+// an HttpServer whose routes are the engine API's and the event stream's. Who asks is told by the kernel
 // (SO_PEERCRED) for both. Its mode is 0600, or 0660 with a group. Clients of the Engine API reach the gRPC calls by
 // control_tunnel.h.
 //

@@ -50,7 +50,7 @@ class Watch:
 def new_tasks(host):
     """The time of the record that assigned each task, by the MAC it got."""
     found = {}
-    for line in host.http("GET", "/skein/v1/log?from=1", raw=True)[1].splitlines():
+    for line in host.http("GET", "/skein/v2/log?from=1", raw=True)[1].splitlines():
         record = json.loads(line)
         if record["type"] == "TaskAssigned" and record["event"].get("networks"):
             at = datetime.datetime.fromisoformat(record["time"][:26] + "+00:00").timestamp()

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include "events/base/clock.h"
 #include "events/base/text_encoding.h"
 
 namespace skein {
@@ -95,32 +94,6 @@ Json message_to_json(const Message& message) {
 std::string event_type(const Event& event) {
   const FieldDescriptor* field = body_field(event);
   return field ? field->message_type()->name() : std::string{};
-}
-
-Json event_line(const Record& record, const Event& event) {
-  const Origin& origin = record.origin();
-  Json out{{"index", record.index()},
-           {"term", record.term()},
-           {"time", rfc3339(WallTime{record.at_ns()})},
-           {"principal", origin.principal()},
-           {"via", origin.via()},
-           {"node", origin.node_id()},
-           {"command", origin.command_id()},
-           {"kind", origin.command_kind()},
-           {"cause", origin.cause_index()},
-           {"type", event_type(event)},
-           {"id", event.id()}};
-  put(out, "reason", origin.reason());
-  put(out, "as", origin.acting_as());
-  const FieldDescriptor* field = body_field(event);
-  out["event"] = field ? message_to_json(event.GetReflection()->GetMessage(event, field)) : Json::object();
-  return out;
-}
-
-std::vector<Json> record_lines(const Record& record) {
-  std::vector<Json> lines;
-  for (const Event& event : record.events()) lines.push_back(event_line(record, event));
-  return lines;
 }
 
 }  // namespace skein

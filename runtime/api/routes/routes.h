@@ -45,17 +45,17 @@ ApiRoutes volume_routes();
 ApiRoutes plugin_routes();
 ApiRoutes log_routes();  // container, task and service logs
 ApiRoutes event_routes();
-ApiRoutes record_routes();   // /skein/v1/log
 ApiRoutes refusal_routes();  // what Docker has and this does not; last
 
 // In the order in which they are tried.
 inline constexpr std::array kRouteGroups{
-    system_routes,        swarm_routes,          backup_routes,      access_routes, node_routes,         log_routes,
-    service_routes,       task_routes,           network_routes,     file_routes,   image_upload_routes, image_routes,
-    image_removal_routes, container_routes,      standalone_routes,  live_routes,   exec_routes,         attach_routes,
-    copy_routes,          volume_routes,         plugin_routes,      event_routes,  record_routes,       change_routes,
-    build_routes,         image_download_routes, image_place_routes, tag_routes,    certificate_routes,  port_routes,
-    status_routes,        refusal_routes};
+    system_routes,       swarm_routes,   backup_routes,        access_routes,    node_routes,
+    log_routes,          service_routes, task_routes,          network_routes,   file_routes,
+    image_upload_routes, image_routes,   image_removal_routes, container_routes, standalone_routes,
+    live_routes,         exec_routes,    attach_routes,        copy_routes,      volume_routes,
+    plugin_routes,       event_routes,   change_routes,        build_routes,     image_download_routes,
+    image_place_routes,  tag_routes,     certificate_routes,   port_routes,      status_routes,
+    refusal_routes};
 
 // Local or of the swarm; by id, name or prefix of an id.
 Result<AccessObject> find_network_object(const ApiContext& context, const std::string& typed);

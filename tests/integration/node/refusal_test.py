@@ -98,7 +98,7 @@ class RefusalTest(unittest.TestCase):
         cls.version = cls.node.get("/v1.44/services/taken")["Version"]["Index"]
 
     def log(self):
-        status, text = self.node.http("GET", "/skein/v1/log?from=1", raw=True)
+        status, text = self.node.http("GET", "/skein/v2/log?from=1", raw=True)
         self.assertEqual(status, 200)
         return "".join(line for line in text.splitlines(True) if json.loads(line)["type"] != "AccessLogged")
 

@@ -51,7 +51,7 @@ class AccessTest(unittest.TestCase):
         wait_until(lambda: self.manager.log().count(said) > before, self.manager.log)
 
     def events(self, kind: str) -> list[dict[str, Any]]:
-        status, text = self.manager.http("GET", "/skein/v1/log?from=1", raw=True)
+        status, text = self.manager.http("GET", "/skein/v2/log?from=1", raw=True)
         self.assertEqual(status, 200)
         return [event for event in map(json.loads, text.splitlines()) if event["type"] == kind]
 
@@ -81,7 +81,7 @@ class AccessTest(unittest.TestCase):
         self.assertEqual(made["event"]["options"], ["privileged"])
         self.assertEqual(ran["event"]["program"], "echo")
         names = {node["ID"]: node["Description"]["Hostname"] for node in self.manager.get("/v1.44/nodes")}
-        self.assertEqual(names[ran["node"]], "node2")
+        self.assertEqual(names[ran["origin_node"]], "node2")
         worker.docker("rm", "-f", "box")
         self.noted("container rm", name="box")
         self.assertNotIn("-secret", json.dumps(self.events("AccessLogged")))
@@ -154,7 +154,7 @@ class AccessTest(unittest.TestCase):
                    "by-sudo", "-"]
         subprocess.run(command, input=b"x", check=True, capture_output=True, timeout=30)
         made = self.events("ConfigCreated")[-1]
-        self.assertEqual((made["principal"], made["as"]), ("nobody (uid 65534)", "root (uid 0)"))
+        self.assertEqual((made["principal"], made["acting_as"]), ("nobody (uid 65534)", "root (uid 0)"))
 
     def test_certificates_name_people_and_an_auditor_reads_only_the_log(self) -> None:
         self.assertEqual(self.far("alice", "/v1.44/services")[0], "200")

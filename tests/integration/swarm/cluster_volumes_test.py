@@ -226,7 +226,7 @@ class RowsTest(ClusterCase):
         lost = self.client.missing(self.shown)
         opened = self.last_opening()
         self.assertEqual((opened["reason"], opened["hostname"]), ("FAILED_OVER", second.name))
-        self.assertEqual([row for row, at in lost.items() if at < opened["data_at_ns"]], [])
+        self.assertEqual([row for row, at in lost.items() if at < int(opened["data_at_ns"])], [])
 
         self.lab.mend(first)
         kept = wait_until(self.left_behind, self.shown, 60)

@@ -41,7 +41,7 @@ class HiddenValuesTest(unittest.TestCase):
         service = node.docker("service", "create", "--detach", "--no-resolve-image", "--name", "db", "--replicas", "0",
                               *MARKED, shell_image.NAME, FAILING)
         node.docker("service", "scale", "--detach", "db=1")
-        wait_until(lambda: "s3cret-output" in node.http("GET", "/skein/v1/log?from=1", raw=True)[1],
+        wait_until(lambda: "s3cret-output" in node.http("GET", "/skein/v2/log?from=1", raw=True)[1],
                    lambda: node.tasks("db", running=False))
         node.skein("log", "head")
         return service, node.tasks("db", running=False)[0]["ID"]
@@ -58,14 +58,13 @@ class HiddenValuesTest(unittest.TestCase):
         self.assertRegex(text, "PASSWORD=hidden:[0-9a-f]{16}")
 
     def test_who_may_run_containers_sees_every_value(self):
-        for path in ("/skein/v1/log?from=1", "/skein/v2/log"):
-            self.assertEqual(marks_in(self.far(2376, path, client="alice")), PLACES | {MARK})
+        self.assertEqual(marks_in(self.far(2376, "/skein/v2/log", client="alice")), PLACES | {MARK})
         shown = self.all_of_the_console(lambda path: self.far(8443, path, client="alice"), self.service, self.task)
         self.assertEqual(marks_in(shown), PLACES | {MARK})
         self.assertEqual(marks_in(self.node.skein("log", "tail", "--from", "1", "--format", "json")), PLACES | {MARK})
 
     def test_an_auditor_sees_none(self):
-        for path in ("/skein/v1/log?from=1", "/skein/v2/log", "/skein/v2/log?format=cloudevents"):
+        for path in ("/skein/v2/log", "/skein/v2/log?format=cloudevents"):
             self.assert_hidden(self.far(2376, path, client="eve"))
         self.assert_hidden(self.all_of_the_console(lambda path: self.far(8443, path, client="eve"), self.service,
                                                    self.task))
@@ -109,7 +108,7 @@ class HiddenValuesTest(unittest.TestCase):
         node.start()
         wait_until(lambda: node.http("GET", "/services")[0] == 200, "the manager leads")
         node.docker("service", "update", "--detach", "--env-add", "KEY=one", "cache")
-        text = self.far(2376, "/skein/v1/log?from=1", client="eve")
+        text = self.far(2376, "/skein/v2/log?from=1", client="eve")
         one, two, one_again = re.findall(r"KEY=(hidden:\w+)", text)
         self.assertEqual(one, one_again)
         self.assertNotEqual(one, two)

@@ -14,7 +14,7 @@ class LogTest(unittest.TestCase):
         cls.node = cls.lab.daemon().start().swarm()
 
     def tail(self, start, follow=False):
-        url = "http://x/skein/v1/log?from=%d%s" % (start, "&follow=1" if follow else "")
+        url = "http://x/skein/v2/log?from=%d%s" % (start, "&follow=1" if follow else "")
         return subprocess.Popen(["curl", "-sS", "-N", "--unix-socket", self.node.socket, url], stdout=subprocess.PIPE,
                                 stderr=subprocess.PIPE, text=True)
 

@@ -64,7 +64,7 @@ class MarkerCase(unittest.TestCase):
                                    "--stop-signal", "KILL", *ON_WORKER, *words)
 
     def log(self):
-        return self.manager.http("GET", "/skein/v1/log?from=1", raw=True)[1]
+        return self.manager.http("GET", "/skein/v2/log?from=1", raw=True)[1]
 
     def logs(self, service):
         return markers_in(self.manager.docker("service", "logs", service))
@@ -130,7 +130,7 @@ class PlantedMarkersTest(MarkerCase):
         with open(shipped, encoding="utf-8") as file:
             got = {"shipped events": file.read()}
         got["auditor"] = "".join(self.far(2376, path, client="eve") for path in (
-            "/skein/v1/log?from=1", "/skein/v2/log", "/skein/v2/log?format=cloudevents"))
+            "/skein/v2/log", "/skein/v2/log?format=cloudevents"))
         got["console"] = reader_views.all_of_the_console(lambda path: self.far(8443, path, *token), objects)
         got["claims"] = reader_views.with_claims_decoded("".join(
             manager.skein("log", "prove", str(json.loads(line)["index"])) for line in self.log().splitlines()

@@ -50,7 +50,7 @@ class ReaderTest(unittest.TestCase):
 
     def noted(self, action: str, principal: str) -> None:
         def found() -> bool:
-            lines = self.manager.http("GET", "/skein/v1/log?from=1", raw=True)[1].splitlines()
+            lines = self.manager.http("GET", "/skein/v2/log?from=1", raw=True)[1].splitlines()
             events = [event for event in map(json.loads, lines) if event["type"] == "AccessLogged"]
             return any(event["event"]["action"] == action and event["principal"] == principal for event in events)
         wait_until(found, "the log has %s by %s" % (action, principal))
@@ -72,7 +72,7 @@ class ReaderTest(unittest.TestCase):
                          "200")
         self.noted("catalog", "prometheus (token)")
         self.assertRegex(manager.skein("access", "ls"), r"prometheus +\S+Z +root \(uid 0\) +\S+Z")
-        log = manager.http("GET", "/skein/v1/log?from=1", raw=True)[1]
+        log = manager.http("GET", "/skein/v2/log?from=1", raw=True)[1]
         self.assertIn("AccessTokenCreated", log)
         self.assertNotIn(token, log + manager.log() + worker.log())
         manager.skein("access", "rm", "prometheus")
@@ -116,8 +116,8 @@ class ReaderTest(unittest.TestCase):
             worker.docker("volume", "create", name)
 
         def of_worker() -> list[dict[str, Any]]:
-            lines = map(json.loads, self.manager.http("GET", "/skein/v1/log?from=1", raw=True)[1].splitlines())
-            return [line for line in lines if line["type"] == "AccessLogged" and line["node"] == node]
+            lines = map(json.loads, self.manager.http("GET", "/skein/v2/log?from=1", raw=True)[1].splitlines())
+            return [line for line in lines if line["type"] == "AccessLogged" and line["origin_node"] == node]
         node = worker.get("/info")["Swarm"]["NodeID"]
         wait_until(lambda: {"one", "two"} <= {line["event"].get("name") for line in of_worker()}, of_worker)
         logins = [line for line in of_worker() if line["event"]["action"] == "login"]

@@ -169,7 +169,7 @@ class RetentionTest(unittest.TestCase):
                 self.assertRegex(self.first.stderr, refusal)
         self.first.skein("log", "tail", "--filter", "type=ServiceCreated")
         self.assertIn("the log begins with record %d" % (DROPPED + 1), self.first.stderr)
-        for path in ("/skein/v1/log?from=5", "/skein/v2/log?from=5", "/skein/v2/log?follow=1&after=5.0"):
+        for path in ("/skein/v2/log?from=5", "/skein/v2/log?follow=1&after=5.0"):
             with self.subTest(path):
                 status, body = self.first.http("GET", path, raw=True)
                 self.assertEqual(status, 404)

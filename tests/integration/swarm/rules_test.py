@@ -53,7 +53,7 @@ class RulesTest(unittest.TestCase):
         self.addCleanup(self.set_rules)
 
     def accesses(self):
-        lines = map(json.loads, self.node.http("GET", "/skein/v1/log?from=1", raw=True)[1].splitlines())
+        lines = map(json.loads, self.node.http("GET", "/skein/v2/log?from=1", raw=True)[1].splitlines())
         return [line["event"] for line in lines if line["type"] == "AccessLogged"]
 
     def answers(self, operation):

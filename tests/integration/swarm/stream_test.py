@@ -145,9 +145,11 @@ class StreamTest(unittest.TestCase):
         self.assertIn("the log is not the one that was read before", self.node.stderr)
 
     def test_tail_ends_at_the_same_record_in_both_formats(self) -> None:
-        for form in ("json", "json-v2"):
-            lines = self.node.skein("log", "tail", "--from", "2", "--to", "3", "--format", form).splitlines()
-            self.assertEqual({json.loads(line)["index"] for line in lines}, {2, 3}, form)
+        tail = ("log", "tail", "--from", "2", "--to", "3")
+        lines = self.node.skein(*tail, "--format", "json").splitlines()
+        self.assertEqual({json.loads(line)["index"] for line in lines}, {2, 3})
+        self.assertEqual(len(self.node.skein(*tail).splitlines()), len(lines))
+        self.assertEqual(self.node.skein("log", "show", "3", "--format", "json").splitlines()[-1], lines[-1])
 
     def test_lines_follow_the_published_schema(self) -> None:
         import jsonschema

@@ -92,10 +92,10 @@ class WrongClockTest(unittest.TestCase):
                 told = node.docker("events", "--since", "%.6f" % since, "--until", "%.6f" % time.time(), "--filter",
                                    "type=config", "--format", "{{.Actor.Attributes.name}}")
                 self.assertEqual(told.split(), names)
-            for form in ("json", "json-v2"):
-                lines = node.skein("log", "tail", "--from", moment, "--filter", "type=ConfigCreated", "--format", form)
-                self.assertEqual([json.loads(line)["id"] for line in lines.splitlines()],
-                                 [node.get("/configs/last")["ID"]], form)
+            tail = ("log", "tail", "--from", moment, "--filter", "type=ConfigCreated")
+            self.assertEqual([json.loads(line)["id"] for line in node.skein(*tail, "--format", "json").splitlines()],
+                             [node.get("/configs/last")["ID"]])
+            self.assertEqual(len(node.skein(*tail).splitlines()), 1)
             node.skein("log", "verify")
             node.skein("log", "replay")
             node.stop()

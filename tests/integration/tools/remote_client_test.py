@@ -59,7 +59,7 @@ class RemoteClientTest(unittest.TestCase):
                                DOCKER_CERT_PATH=self.home + "/" + name, **more)
 
     def creator_of(self, config):
-        lines = map(json.loads, self.node.http("GET", "/skein/v1/log?from=1", raw=True)[1].splitlines())
+        lines = map(json.loads, self.node.http("GET", "/skein/v2/log?from=1", raw=True)[1].splitlines())
         return [line["principal"] for line in lines if line["type"] == "ConfigCreated" and config in json.dumps(line)]
 
     def use_both_protocols(self, skein, config):

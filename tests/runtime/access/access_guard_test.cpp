@@ -116,9 +116,9 @@ TEST_F(AccessGuardTest, TheLevelSaysHowMuch) {
 
 TEST_F(AccessGuardTest, AnAuditorReadsTheLogAndNothingElse) {
   const Peer auditor{"eve (TLS certificate)", false, true, {}, true, true};
-  for (const char* path : {"/_ping", "/v1.44/skein/v1/log?from=1", "/skein/v2/log", "/skein/v2/log/schema"})
+  for (const char* path : {"/_ping", "/v1.44/skein/v2/log?from=1", "/skein/v2/log", "/skein/v2/log/schema"})
     EXPECT_EQ(ask("GET", path, auditor), 200) << path;
-  for (const char* path : {"/swarm", "/containers/json", "/services", "/skein/v1/log/../../swarm", "/info"})
+  for (const char* path : {"/swarm", "/containers/json", "/services", "/skein/v2/log/../../swarm", "/info"})
     EXPECT_EQ(ask("GET", path, auditor), 403) << path;
   EXPECT_EQ(ask("POST", "/skein/v2/log", auditor), 403);
   EXPECT_EQ(leader.accesses(6).size(), 6U) << "what was refused";

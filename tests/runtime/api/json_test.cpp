@@ -87,22 +87,15 @@ TEST(Filters, LabelsMustAllHoldAndValuesAreAlternatives) {
 TEST(RecordJson, KeepsFieldNamesEnumsByNameBytesAsHexAndOnlyWhatIsSet) {
   Record record;
   record.set_index(7);
-  record.set_at_ns(1);
-  record.mutable_origin()->set_cause_index(3);
   Event& event = *record.add_events();
   event.set_id("t1");
   event.mutable_task_observed()->mutable_status()->set_state(TASK_FAILED);
   event.mutable_task_observed()->mutable_status()->set_exit_code(-1);
   Event& erased = *record.add_events();
   erased.mutable_payload_erased()->set_payload(std::string{"\x00\xff", 2});
-  const std::vector<Json> lines = record_lines(record);
-  ASSERT_EQ(lines.size(), 2U);
-  EXPECT_EQ(
-      dump(lines[0]),
-      R"({"index":7,"term":0,"time":"1970-01-01T00:00:00.000000001Z","principal":"","via":"","node":"","command":"",)"
-      R"("kind":"","cause":3,"type":"TaskObserved","id":"t1",)"
-      R"("event":{"status":{"state":"TASK_FAILED","exit_code":-1}}})");
-  EXPECT_EQ(dump(lines[1]["event"]), R"({"payload":"00ff"})");
+  EXPECT_EQ(dump(message_to_json(record)),
+            R"({"index":7,"events":[{"id":"t1","task_observed":{"status":{"state":"TASK_FAILED","exit_code":-1}}},)"
+            R"({"payload_erased":{"payload":"00ff"}}]})");
 }
 
 TEST(JsonSyntax, ErrorsAreInTheWordsOfGo) {

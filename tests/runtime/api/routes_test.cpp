@@ -35,7 +35,7 @@ class RoutesTest : public ::testing::Test {
 TEST(OutsideASwarm, ClusterCallsAre503WithDockersText) {
   ApiWorld world;
   for (const char* path : {"/nodes", "/services", "/tasks", "/swarm", "/secrets", "/configs", "/services/x",
-                           "/services/x/logs?stdout=1", "/skein/v1/log"}) {
+                           "/services/x/logs?stdout=1"}) {
     const auto answer = world.ask("GET", path);
     EXPECT_EQ(answer.status, 503) << path;
     EXPECT_EQ(answer.message(),

@@ -5,7 +5,6 @@
 #include <thread>
 
 #include "events/base/clock.h"
-#include "runtime/api/streams/log_stream.h"
 #include "runtime/api/streams/service_logs.h"
 #include "runtime/containers/logs/node_log_orders.h"
 #include "tests/runtime/api/world.h"
@@ -247,53 +246,6 @@ TEST_F(StreamsTest, ContainerLogsOfAnUnreadableDriverKeepTheirStatus) {
 TEST_F(StreamsTest, OldClientsGetTheRawContentType) {
   EXPECT_EQ(world.ask("GET", std::string{"/v1.41/containers/c"} + kTask1 + "/logs?stdout=1").content_type,
             "application/vnd.docker.raw-stream");
-}
-
-TEST_F(StreamsTest, TheLogIsOneLineAnEventWithWhoAndWhy) {
-  const auto answer = world.ask("GET", "/skein/v1/log");
-  EXPECT_EQ(answer.content_type, "application/x-ndjson");
-  const auto lines = lines_of(answer.body);
-  ASSERT_GT(lines.size(), 3U);
-  EXPECT_EQ(lines[0].at("index"), 1);
-  EXPECT_EQ(lines[0].at("principal"), "root (uid 0)");
-  EXPECT_EQ(lines[0].at("kind"), "FoundCluster");
-  EXPECT_EQ(lines[0].at("type"), "ClusterFounded");
-  EXPECT_EQ(lines[0].at("/event/worker_token_payload"_json_pointer), "776f726b65722d646967657374") << "digests, in hex";
-  EXPECT_EQ(answer.body.find("SWMTKN"), std::string::npos);
-  EXPECT_EQ(lines[1].at("type"), "NodeJoined");
-  EXPECT_EQ(lines[1].at("/event/description/hostname"_json_pointer), "node1");
-  EXPECT_EQ(lines[1].at("/event/role"_json_pointer), "MANAGER");
-}
-
-TEST_F(StreamsTest, TheLogIsResumedByIndexAndFiltered) {
-  const auto all = lines_of(world.ask("GET", "/skein/v1/log").body);
-  const auto rest = lines_of(world.ask("GET", "/skein/v1/log?from=3").body);
-  EXPECT_EQ(rest.front().at("index"), 3);
-  EXPECT_LT(rest.size(), all.size());
-  EXPECT_EQ(lines_of(world.ask("GET", "/skein/v1/log?filter=type=TaskCreated").body).size(), 3U);
-  EXPECT_EQ(
-      lines_of(world.ask("GET", std::string{"/skein/v1/log?filter=aggregate=task&filter=id="} + kTask1).body).size(),
-      3U);
-  EXPECT_EQ(world.ask("GET", "/skein/v1/log?from=999").body, "");
-  EXPECT_EQ(world.ask("GET", "/skein/v1/log?from=x").status, 400);
-  EXPECT_EQ(world.ask("GET", "/skein/v1/log?filter=frob=1").status, 400);
-}
-
-TEST_F(StreamsTest, FollowingFromBeyondTheEndWaits) {
-  const std::uint64_t end = world.gateway->append(scaled(4));
-  LogStreamQuestion question{LogIndex{end + 1}, true, {}};
-  std::vector<std::uint64_t> seen;
-  std::thread reader{[&] {
-    const auto line = [&](const Json& json) {
-      seen.push_back(json["index"].get<std::uint64_t>());
-      return seen.size() < 2;
-    };
-    EXPECT_TRUE(stream_records(*world.gateway, question, line, [] { return false; }));
-  }};
-  world.gateway->append(scaled(5));
-  world.gateway->append(scaled(6));
-  reader.join();
-  EXPECT_THAT(seen, ElementsAre(end + 1, end + 2));
 }
 
 }  // namespace

@@ -22,6 +22,7 @@ class TellingBuffer final : public std::stringbuf {
 ControlFixture::ControlFixture() : path_{directory_.file("control.sock")} {
   world_.found_swarm();
   served_ = world_.gateway;
+  stream_.add_to(world_.api.router());
   start();
 }
 
@@ -37,10 +38,7 @@ void ControlFixture::start() {
   http_ =
       std::make_unique<HttpServer>(HttpServer::Options{.rules = {.answer = answer, .headers = world_.api.headers()}});
   auto server = ControlServer::start({.path = path_,
-                                      .gateway = [this]() -> std::shared_ptr<Gateway> {
-                                        const std::lock_guard served{gateway_mutex_};
-                                        return served_;
-                                      },
+                                      .gateway = [this] { return served(); },
                                       .node = world_.node,
                                       .networks = world_.node,
                                       .containers = world_.containers,
@@ -48,6 +46,11 @@ void ControlFixture::start() {
                                       .rng = rng_});
   ASSERT_TRUE(server) << server.refusal().text;
   server_ = std::move(*server);
+}
+
+std::shared_ptr<Gateway> ControlFixture::served() {
+  const std::lock_guard lock{gateway_mutex_};
+  return served_;
 }
 
 void ControlFixture::leave_swarm() {

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "runtime/control/control_server.h"
+#include "runtime/event_stream/stream_api.h"
 #include "runtime/http/server.h"
 #include "runtime/system/system_ports.h"
 #include "tests/runtime/api/world.h"
@@ -35,6 +36,7 @@ class ControlFixture : public testing::Test {
   void start();
   void stop();
   void leave_swarm();  // while the server runs
+  std::shared_ptr<Gateway> served();
 
   std::mutex lifecycle_;
   std::mutex answered_;  // shows ThreadSanitizer that a route has used the fakes before the test reads them
@@ -43,6 +45,7 @@ class ControlFixture : public testing::Test {
   TestDirectory directory_;
   std::string path_;
   ApiWorld world_;
+  StreamApi stream_{{[this] { return served(); }, world_.clock}};
   SystemRng rng_;                            // the server uses it from several threads
   WallTime now_{1'795'176'000'000'000'000};  // 2026-11-20T12:00:00Z; pauses move it on
   std::map<std::string, std::string> environment_;

@@ -124,7 +124,7 @@ TEST_F(Log, AFollowingProgramGoesOnWhenTheDaemonComesBack) {
     world_.gateway->append(observed(kTask2, TASK_RUNNING));
     start();
   };
-  auto program = std::async(std::launch::async, [&] { return skein({"log", "tail", "--follow", "--format", "json"}); });
+  auto program = std::async(std::launch::async, [&] { return skein({"log", "tail", "--follow"}); });
   for (auto& each : printed) {
     each.get_future().wait();
     stop();
@@ -135,8 +135,7 @@ TEST_F(Log, AFollowingProgramGoesOnWhenTheDaemonComesBack) {
   std::set<std::uint64_t> seen;
   std::istringstream lines{ran.out};
   for (std::string line; std::getline(lines, line);) {
-    const auto json = nlohmann::json::parse(line);
-    const auto index = json["index"].get<std::uint64_t>();
+    const std::uint64_t index = std::stoull(line);
     const bool repeated = index > 1 && !seen.insert(index).second;
     EXPECT_FALSE(repeated) << line;
   }

@@ -22,7 +22,7 @@ class ManyClients : public ControlFixture {
 TEST_F(ManyClients, ThatSpeakLateAreAllServed) {
   connect(300);
   for (const auto& client : clients_)
-    EXPECT_TRUE(client->say("GET /skein/v1/log?from=1 HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"));
+    EXPECT_TRUE(client->say("GET /skein/v2/log?from=1 HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"));
   for (const auto& client : clients_) EXPECT_THAT(client->hear_all(), HasSubstr("HTTP/1.1 200 OK"));
 }
 

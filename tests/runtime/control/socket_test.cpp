@@ -86,7 +86,7 @@ TEST(PrincipalsTest, ANumberNeverChangesItsPrincipal) {
 
 TEST_F(Socket, SpeaksHttpAsWell) {
   RawClient curl{path_};
-  curl.say("GET /skein/v1/log?from=1 HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+  curl.say("GET /skein/v2/log?from=1 HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
   const std::string heard = curl.hear_all();
   EXPECT_THAT(heard, HasSubstr("HTTP/1.1 200 OK"));
   EXPECT_THAT(heard, HasSubstr("\"index\":1,"));

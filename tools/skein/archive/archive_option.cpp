@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "runtime/control/control_server.h"
+#include "runtime/event_stream/stream_api.h"
 #include "runtime/http/server.h"
 #include "runtime/system/system_ports.h"
 #include "tools/skein/archive/archive_gateway.h"
@@ -66,6 +67,8 @@ int run_served(Session& session, const std::shared_ptr<Gateway>& archive) {
   const SystemClock clock;
   SystemRng rng;
   EngineApi api{machine.options(gateway, clock, rng)};
+  const StreamApi stream{{gateway, clock}};
+  stream.add_to(api.router());
   HttpServer::Options rules;
   rules.rules.answer = api.answer();
   rules.rules.headers = api.headers();

@@ -85,7 +85,7 @@ void add_log_commands(CLI::App& app, Session& session) {
   tail_command->add_flag("-f,--follow", flags->follow, "Follow new events");
   tail_command->add_option("--filter", flags->filters, "type=, service=, stack=, node=, principal=, command= ...")
       ->allow_extra_args(false);
-  tail_command->add_option("--format", flags->format, "Format output: table, json, json-v2 or cloudevents");
+  tail_command->add_option("--format", flags->format, "Format output: table, json or cloudevents");
   tail_command->callback([=, &session] { session.action = [=, &session] { return tail_log(session, *flags); }; });
 
   CLI::App* show_command = log->add_subcommand("show", "Print one record, by its index or the id of its command");

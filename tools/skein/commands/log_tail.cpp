@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "events/base/text_encoding.h"
-#include "runtime/api/json/record_json.h"
+#include "runtime/event_stream/log_line.h"
 #include "tools/skein/client/checked_filters.h"
 #include "tools/skein/client/event_names.h"
 #include "tools/skein/client/log_position.h"
@@ -28,16 +28,15 @@ using Records = EventNames::Records;
 
 class Printer {
  public:
-  Printer(Session& session, const LogTailFlags& flags, Format format)
+  Printer(Session& session, const LogTailFlags& flags)
       : console_{session.console},
         names_{session},
         fields_{session},
-        json_{format == Format::json},
         short_{session.console.terminal && flags.format.empty()} {}
 
   void print(const Records& records) {
     if (short_) names_.look_at(records);
-    if (!json_) fields_.look_at(records);
+    fields_.look_at(records);
     for (const Record& record : records) print(record);
     if (!records.empty()) last_ = {records.rbegin()->index(), hex(records.rbegin()->digest())};
     console_.out.flush();
@@ -46,7 +45,6 @@ class Printer {
 
  private:
   void print(const Record& record) {
-    if (json_) return print_events(console_, record);
     if (!short_ && std::ranges::any_of(record.events(), is_removal)) names_.look_at(one(record));
     for (const Event& event : record.events()) {
       const Printable line =
@@ -64,7 +62,7 @@ class Printer {
   Terminal& console_;
   EventNames names_;
   UpdatedFields fields_;
-  const bool json_, short_;
+  const bool short_;
   LogMark last_;
 };
 
@@ -194,20 +192,20 @@ Result<control::SubscribeRequest> request_of(Session& session, const LogTailFlag
 }  // namespace
 
 void print_events(Terminal& console, const Record& record) {
-  for (const Event& event : record.events()) console.out << Printable::json(dump(event_line(record, event))) << '\n';
+  for (int event = 0; event < record.events_size(); ++event)
+    console.out << Printable::json(log_line(record, event)) << '\n';
 }
 
 int tail_log(Session& session, const LogTailFlags& flags) {
   if (flags.to && flags.follow) return session.misuse("give --follow or an end (--to, --until), not both");
   warn_of_dropped_records(session, flags);
   if (is_line_format(flags.format)) return tail_lines(session, flags);
-  const auto format = parse_format(flags.format);
-  if (!format) return session.misuse(format.refusal().text);
+  if (const auto format = parse_format(flags.format); !format) return session.misuse(format.refusal().text);
   const auto count = wanted_events(session, flags);
   if (!count) return session.misuse(count.refusal().text);
   auto request = request_of(session, flags);
   if (!request) return session.refuse(request.refusal());
-  Printer printer{session, flags, *format};
+  Printer printer{session, flags};
   const auto end = *count || flags.to ? end_index(session, flags, *request) : Result<std::uint64_t>{0};
   if (!end) return session.refuse(end.refusal());
   if (flags.to && *end <= request->from()) return kDone;

@@ -7,6 +7,6 @@
 namespace skein::cli {
 
 int tail_log(Session& session, const LogTailFlags& flags);
-void print_events(Terminal& console, const Record& record);  // one JSON object per line
+void print_events(Terminal& console, const Record& record);  // as lines of /skein/v2/log
 
 }  // namespace skein::cli

@@ -9,6 +9,7 @@
 #include "events/views/aggregates.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/control/control_server.h"
+#include "runtime/event_stream/stream_api.h"
 #include "runtime/http/server.h"
 #include "runtime/system/system_ports.h"
 #include "tools/skein/client/engine_client.h"
@@ -59,6 +60,7 @@ class RehearsalSocket::Open {
   const std::shared_future<void> beginning_{begun_.get_future()};
   std::unique_ptr<Rehearsal> rehearsal_;
   std::unique_ptr<EngineApi> api_;
+  std::unique_ptr<StreamApi> stream_;
   std::unique_ptr<HttpServer> http_;
   std::unique_ptr<ControlServer> control_;
 };
@@ -77,6 +79,8 @@ Result<void> RehearsalSocket::Open::open(const Options& options) {
     return rehearsal_->learn_contents(command, compare);
   };
   api_ = std::make_unique<EngineApi>(engine);
+  stream_ = std::make_unique<StreamApi>(StreamApi::Options{gateway, clock_});
+  stream_->add_to(api_->router());
   HttpServer::Options http;
   http.rules.answer = [this](Request& request) { return answer(request); };
   http.rules.headers = api_->headers();

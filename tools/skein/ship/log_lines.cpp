@@ -41,7 +41,9 @@ Result<LogFollower::Options> question_of(Session& session, const LogTailFlags& f
 
 }  // namespace
 
-bool is_line_format(const std::string& format) { return format == "json-v2" || format == "cloudevents"; }
+bool is_line_format(const std::string& format) {
+  return format == "json" || format == "json-v2" || format == "cloudevents";
+}
 
 int tail_lines(Session& session, const LogTailFlags& flags) {
   auto question = question_of(session, flags);

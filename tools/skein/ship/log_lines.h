@@ -1,4 +1,4 @@
-// `log tail --format json-v2` and `--format cloudevents`: the lines of /skein/v2/log.
+// `log tail --format json` and `--format cloudevents`: the lines of /skein/v2/log.
 #pragma once
 #include <optional>
 #include <string>
