@@ -61,7 +61,7 @@ void Admission::follow_log_level(const Event& event) {
 }
 
 Result<void> Admission::check_can_manage(const NodeDescription& node) const {
-  if (level_of_release(node.engine_version()) >= log_level_) return {};
+  if (readable_level(node) >= log_level_) return {};
   return Refusal{Errc::failed_precondition,
                  "node " + node.hostname() + " runs skein " + node.engine_version() +
                      ", which cannot read the log of this swarm; update it before it becomes a manager"};

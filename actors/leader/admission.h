@@ -74,7 +74,7 @@ class Admission {
   void settle_ports(const std::string& service_id);  // the log shows what came of it
 
   // ---- routes (admission_routes.cpp) ----
-  // Refused: PlaceTable::check(); a secret or config of a route is missing or malformed; a node's release is too old.
+  // Refused: PlaceTable::check(); a secret or config of a route is missing or malformed.
   Result<void> check_routes(const std::string& service_id, const ServiceSpec& spec, const World& world) const;
 
   // ---- networks, secrets, configs ----

@@ -71,16 +71,7 @@ Result<void> Admission::check_routes(const std::string& service_id, const Servic
   if (Result<void> free = places_.check(service_id, spec); !free) return free;
   if (!route::has_routes(spec)) return {};
   if (Result<void> closed = check_guarded_ports(spec); !closed) return closed;
-  if (Result<void> valid = check_route_files(service(service_id), spec, world); !valid) return valid;
-  Result<void> able;
-  if (places_.has_routes()) return able;
-  nodes_->each([&able](const NodePtr& node) {
-    const NodeDescription& machine = node->description();
-    if (node->status().state() == NodeStatus::DOWN || route::can_serve_routes(machine)) return;
-    able = Refusal{Errc::failed_precondition, fmt::format("routes need skein 0.3 on all nodes, but node {} runs {}",
-                                                          machine.hostname(), machine.engine_version())};
-  });
-  return able;
+  return check_route_files(service(service_id), spec, world);
 }
 
 }  // namespace skein

@@ -89,13 +89,7 @@ void FileCommands::update(const Submit& submit) {
   if (!file) return refuse_file_command(submit, no_such_file(*submit.command, asked.id));
   std::string same_as = equal_content(*file, *asked.relabel.data);
   const bool held = has_held_service(*file, asked.relabel.alone);
-  Submit own = submit;
-  // The log refuses a new version while a manager of an earlier release takes part; scripts know Swarm's words.
-  own.reply = [reply = submit.reply](const Outcome& outcome) {
-    if (static_cast<Errc>(outcome.code()) != Errc::failed_precondition) return reply(outcome);
-    reply(refused(outcome.command_id(), invalid("only updates to Labels are allowed: " + outcome.text())));
-  };
-  ask(own, asked.id,
+  ask(submit, asked.id,
       [kept = submit.command, cluster = admission_.cluster(), same_as = std::move(same_as), held](
           const File& state, const DecideContext& context) {
         return file::decide_update(file_kind_of(*kept), state, file::update_in(*kept).relabel,

@@ -188,7 +188,7 @@ static void on_report(Self self, TaskReport said) {
   if (item == nullptr) return state.budget.forget(said.task_id());
   *said.mutable_status() = bounded(std::move(*said.mutable_status()));
   const Result<Decision> news = task::observe(*item->task, said.status());
-  if (news && news->empty()) {  // repeated in a new session; an earlier leader may have run release 0.2
+  if (news && news->empty()) {  // repeated in a new session; the log may lack its image
     if (item->task->status().state() == TASK_RUNNING) report_image(self, *item, said, false);
     return;
   }

@@ -30,7 +30,7 @@ constexpr std::chrono::milliseconds kTryAgainDelay{50};
 // A retry visits all waiting tasks, so its delay grows with their number.
 constexpr std::chrono::microseconds kTryAgainDelayPerTask{25};
 constexpr std::chrono::seconds kTryAgainDelayMax{2};  // less than the quiet time that ends a rehearsed failure
-constexpr std::chrono::seconds kLogHomesAgain{5};     // after a refusal: a disk is full, or a manager runs release 0.2
+constexpr std::chrono::seconds kLogHomesAgain{5};     // after a refusal, as by a full disk
 
 struct SchedulerState {
   static inline const char* name = "scheduler";

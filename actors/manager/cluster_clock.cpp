@@ -81,7 +81,6 @@ void ClusterClock::tick(raft::Raft& raft, const ReachLevel& reach_level) {
   const std::optional<std::int64_t> due = time_.lead(other_voters(raft), read());
   publish();
   if (due && !must_wait(raft, *due)) step(raft, *due, reach_level);
-  if (!due) warned_ = false;
   if (time_.is_agreed()) step_back_.reset();
 }
 
@@ -112,16 +111,7 @@ void ClusterClock::step(raft::Raft& raft, std::int64_t by_ns, const ReachLevel& 
   drafts[0].mutable_origin()->set_principal("skein");
   drafts[0].mutable_origin()->set_via("clock");
   drafts[0].add_events()->mutable_clock_stepped()->set_from_ns(from.ns);
-  const bool may_log = reach_level(level_of(drafts[0].events(0)));
-  if (!may_log && by_ns < 0) {
-    if (!std::exchange(warned_, true))
-      spdlog::warn(
-          "clock: the log's time is ahead of the managers' clocks; it is set back when all managers are up and "
-          "run skein 0.3 or later seconds={}",
-          -by_ns / kSecondNs);
-    return;
-  }
-  if (may_log && !raft.propose(std::move(drafts))) return;  // tried again in the next tick
+  if (!reach_level(level_of(drafts[0].events(0))) || !raft.propose(std::move(drafts))) return;  // tried again next tick
   time_.step(by_ns);
   publish();
   spdlog::warn("clock: the cluster's time follows the managers' clocks from={} to={}", rfc3339(from), rfc3339(now()));

@@ -19,7 +19,7 @@ namespace skein {
 
 class ClusterClock final : public Clock {
  public:
-  using ReachLevel = std::function<bool(std::uint32_t log_level)>;  // false: not all managers can read that level
+  using ReachLevel = std::function<bool(std::uint32_t log_level)>;  // false: the log cannot have that level now
 
   // `machine` outlives this. The time since `trusted` counts as a jump, because it may be one.
   explicit ClusterClock(const Clock& machine, std::optional<WallTime> trusted = {});
@@ -50,7 +50,6 @@ class ClusterClock final : public Clock {
   plan::ClusterTime time_;
   std::atomic<std::int64_t> offset_ns_;  // of time_, for other threads
   std::atomic<std::shared_ptr<const plan::JumpWatch>> jumps_;
-  bool warned_ = false;  // that a step back has to wait for other managers
   std::optional<WaitingStep> step_back_;
 };
 

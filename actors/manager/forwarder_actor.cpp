@@ -10,7 +10,6 @@
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/crash_loudly.h"
 #include "actors/base/job_class.h"
-#include "actors/manager/older_leader.h"
 #include "events/domain/status_query.h"
 
 namespace skein {
@@ -121,8 +120,7 @@ void take_forwarded(ForwarderSelf self, const Submit& submit) {
 void tell(ForwarderSelf self, const PendingCommand& command, const Outcome& outcome) {
   const Submit& submit = command.submit;
   if (!submit.reply) return;
-  if (command.with == self->state.args.node_id) return submit.reply(outcome);
-  if (outcome.code() != 0) return submit.reply(with_release_named(*submit.command, outcome));
+  if (command.with == self->state.args.node_id || outcome.code() != 0) return submit.reply(outcome);
   self->send(
       self->state.args.view,
       WhenFolded{LogIndex{outcome.index()}, [reply = submit.reply, outcome](const Result<void>&) { reply(outcome); }});

@@ -203,25 +203,40 @@ void pump_soon(LogSelf self) {
 
 // ---- what is asked of it -------------------------------------------------------------------------------------------
 
-// If the log's level is below `level`, raises it to what every manager can read. False: that would be too low.
-bool reach_log_level(LogSelf self, std::uint32_t level) {
-  LogState& state = self->state;
-  if (level <= std::max({kFirstLogLevel, state.log_level, state.log_level_asked})) return true;
-  const std::uint32_t common = state.heard.common_log_level(*state.raft, state.args.log_level);
-  if (level > common || !state.raft->propose({log_level_draft(state.args.world->clock->now().ns, common)}))
-    return false;
-  state.log_level_asked = common;
-  return true;
+std::uint32_t level_of_next_record(const LogState& state) {
+  return std::max({kFirstLogLevel, state.log_level, state.log_level_asked});
 }
 
-// With a manager of an earlier release there is no key, and values stay in the clear.
+// If the log's level is below `level`, raises it to what every manager can read. Refused: that would be too low.
+Result<void> reach_log_level(LogSelf self, std::uint32_t level) {
+  LogState& state = self->state;
+  if (level <= level_of_next_record(state)) return {};
+  const std::uint32_t common = state.heard.common_log_level(*state.raft, state.args.log_level);
+  if (level > common)
+    return Refusal{
+        Errc::failed_precondition,
+        "this needs a newer version of skein on all managers; update them first, and start any that is down"};
+  const auto proposed = state.raft->propose({log_level_draft(state.args.world->clock->now().ns, common)});
+  if (!proposed) return proposed.refusal();
+  state.log_level_asked = common;
+  return {};
+}
+
+Result<void> fit_to_log_level(LogSelf self, Event& event) {
+  if (level_of_next_record(self->state) >= kLogLevel) return {};
+  Event reduced = event;
+  drop_optional_parts(reduced);
+  if (reduced.ByteSizeLong() != event.ByteSizeLong() && !reach_log_level(self, kLogLevel)) event = std::move(reduced);
+  return reach_log_level(self, level_of(event));
+}
+
 void create_value_key(LogSelf self) {
   LogState& state = self->state;
   if (state.values.lacks_key() && disk_trouble(state).empty() && reach_log_level(self, kHiddenValuesLevel))
     state.values.create_key(*state.raft, *state.mail, {state.args.world->clock->now(), *state.rng});
 }
 
-// Raises no level, so that managers of earlier releases can join until a value has to be hidden.
+// Raises no level, so that a manager of the previous release can join until a value has to be hidden.
 void on_value_policy(LogSelf self, const ValuePolicy& policy) {
   if (policy.term != self->state.leading) return;
   self->state.lacks_settings = !settings::complete(*policy.cluster).empty();
@@ -239,14 +254,9 @@ void propose(LogSelf self, const Propose& propose, Append append) {
     return refuse(self, propose, Errc::unavailable, "this manager is no longer the leader of that term");
   if (const Result<void> may = admit_to_reserve(state, *propose.decision); !may)
     return refuse(self, propose, may.refusal().code, may.refusal().text);
-  for (Event& event : propose.decision->events) {
-    if (reach_log_level(self, level_of(event))) continue;
-    drop_resolved_image(event);
-    if (!reach_log_level(self, level_of(event)) && !lower_to_first_level(event))
-      return refuse(
-          self, propose, Errc::failed_precondition,
-          "this needs a newer version of skein on all managers; update them first, and start any that is down");
-  }
+  for (Event& event : propose.decision->events)
+    if (const Result<void> fits = fit_to_log_level(self, event); !fits)
+      return refuse(self, propose, fits.refusal().code, fits.refusal().text);
   Record draft;
   draft.set_at_ns(state.args.world->clock->now().ns);
   *draft.mutable_origin() = propose.origin;
@@ -367,11 +377,11 @@ void tick(LogSelf self) {
   state.raft->snapshot_is_at(state.args.disk->newest_snapshot());
   state.catch_up->tick(other_managers(*state.raft, state.args.raft.id));
   if (disk_trouble(state).empty())
-    state.args.clock->tick(*state.raft, [self](std::uint32_t level) { return reach_log_level(self, level); });
+    state.args.clock->tick(*state.raft, [self](std::uint32_t level) { return bool{reach_log_level(self, level)}; });
   const bool is_upgraded =
       state.log_level > kFirstLogLevel || state.lacks_settings;  // an earlier release began the log
   if (is_upgraded && state.leading != Term{} && disk_trouble(state).empty())
-    reach_log_level(self, state.args.log_level);
+    (void)reach_log_level(self, state.args.log_level);
   if (follow_reserve(state)) open_another_term(self);
   state.raft->tick(state.args.world->clock->now().ns);
   state.heard.tick(*state.raft);

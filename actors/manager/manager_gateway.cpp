@@ -7,7 +7,6 @@
 
 #include "actors/base/aggregate_writer.h"
 #include "actors/manager/log_tail.h"
-#include "actors/manager/older_leader.h"
 #include "actors/manager/past/log_replay.h"
 #include "actors/manager/past/time_search.h"
 #include "events/domain/log_retention.h"
@@ -116,11 +115,6 @@ void ManagerGateway::submit_then(Command command, const Caller& caller, std::fun
     command.set_id(random_id(*rng));
   }
   if (skips_canaries_ && command.has_update_service()) command.mutable_update_service()->set_skips_canary(true);
-  if (const std::string leader = leader_id(); leader != manager_.node_id && may_need_new_leader(command)) {
-    Result<void> known;
-    read([&](const View& view) { known = check_leader_release(command, view, leader); });
-    if (!known) return reply(refused(command.id(), known.refusal()));
-  }
   caf::anon_send(manager_.forwarder,
                  Submit{std::make_shared<const Command>(std::move(command)), caller, std::move(reply)});
 }

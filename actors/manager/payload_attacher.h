@@ -10,7 +10,7 @@
 // the log actor.
 //
 // A message with a payload that cannot be read is dropped for up to three seconds. In that time the payload is repaired
-// (payload_repair.h), or a manager with a good copy takes the lead: release 0.2 takes no part in repairs. After that
+// (payload_repair.h), or a manager with a good copy takes the lead. After that
 // the message is sent without it, so that the cluster stays available.
 #pragma once
 #include <cstdint>

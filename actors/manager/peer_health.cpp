@@ -6,13 +6,14 @@
 
 #include "actors/ports/gateway.h"
 #include "events/base/text_encoding.h"
+#include "events/store/log_level.h"
 
 namespace skein {
 
 void PeerHealth::begin_leading(const raft::Membership& peers) {
   silent_ = {gone_.begin(), gone_.end()};
   heard_.clear();
-  log_levels_.clear();  // a manager may have been replaced by an older release
+  log_levels_.clear();  // a manager may have been replaced by the previous release
   troubles_.clear();
   warnings_.clear();
   for (const RaftPeer& peer : peers.peers())
@@ -115,7 +116,7 @@ std::uint32_t PeerHealth::common_log_level(const raft::Raft& raft, std::uint32_t
     const auto said = log_levels_.find(peer.id());
     common = std::min(common, said == log_levels_.end() ? 0 : said->second);
   }
-  return common;
+  return std::max(common, kPreviousLogLevel);
 }
 
 Refusal PeerHealth::no_leader() const {

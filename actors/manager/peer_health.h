@@ -29,7 +29,7 @@ class PeerHealth {
   bool hopeless() const { return leaderless_ticks_ > kHopeTicks; }
   Refusal no_leader() const;  // names this manager's own trouble, if it has any
   PeersNow table(const raft::Raft& raft) const;
-  // What all managers can read; 0: not all have said so. `own`: of this one.
+  // What all managers can read. One that has not said it counts as of the previous release. `own`: of this one.
   std::uint32_t common_log_level(const raft::Raft& raft, std::uint32_t own) const;
   // Whether the other voters can elect a leader and commit records without this one. Only those count that have stored
   // `unwritten`, which this leader cannot store: the disks of managers often fill at the same record.

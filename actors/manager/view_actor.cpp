@@ -151,9 +151,9 @@ void record_segment(ViewSelf self, const FoldedRecord& folded) {
 }
 
 void pack_old_records(ViewSelf self) {
-  const std::optional<LogIndex> upto = last_to_pack(*self->state.args.view, SKEIN_VERSION);
-  if (!upto) return;
-  self->state.args.disk->beside([upto = *upto](EventLog& log) {
+  const std::uint64_t index = self->state.args.view->index().value();
+  if (index <= kUnpackedRecords) return;
+  self->state.args.disk->beside([upto = LogIndex{index - kUnpackedRecords}](EventLog& log) {
     if (Result<void> packed = log.pack(upto); !packed)
       spdlog::warn("log: cannot compress old records, the log needs more disk space error={:?}", packed.refusal().text);
   });

@@ -10,7 +10,6 @@
 
 #include "actors/rehearsal/simulated_volumes.h"
 #include "events/domain/task_state.h"
-#include "events/store/log_level.h"
 
 namespace skein {
 namespace {
@@ -62,12 +61,10 @@ class SimulatedNodes::One final : public Sink<wire::ToAgent> {
     hello.set_addr(node_->status().addr());
     hello.set_manager_addr(node_->manager().addr());
     *hello.mutable_attached() = node_->attached();
-    const bool keeps_volumes = level_of_release(node_->description().engine_version()) > kFirstLogLevel;
-    hello.set_keeps_volumes(keeps_volumes);
+    hello.set_keeps_volumes(true);
     const std::lock_guard lock{mutex_};  // the first answers wait
     manager_ = endpoint.attend(node_->id(), self);
     manager_->put(std::move(message));
-    if (!keeps_volumes) return;
     auto first = std::make_shared<wire::FromAgent>();
     first->mutable_volume_reports()->set_complete(true);
     manager_->put(std::move(first));

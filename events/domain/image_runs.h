@@ -1,5 +1,5 @@
 // Image runs: which images the tasks of one service have run. Beside the state: ImageRan is ignorable and no digest
-// covers the result, so managers of release 0.2 share the log.
+// covers the result, so it needs no log level.
 //
 //   (leader)   ImageRan   before the record that shows the task running, unless the newest run says the same
 //

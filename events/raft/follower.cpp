@@ -93,7 +93,7 @@ void Raft::on_heartbeat(const Message& message) {
   if (newcomer || (matches && !has_forgotten())) follow_commit(std::min(commit, log_.last().index));
   if (!newcomer && (!matches || commit > log_.last().index)) {
     Message missing = message;
-    // A leader of release 0.2 resends only if the hint is below its match index.
+    // The hint is to be below the leader's match index.
     missing.head.mutable_append_request()->set_prev_index((commit > log_.last().index ? commit : prev(commit)).value());
     missing.head.mutable_append_request()->set_prev_term(term().value());
     refuse_append(missing);

@@ -85,7 +85,7 @@ void Raft::tell_replaced(const std::string& peer) {
   send(peer, std::move(head), Send::at_once);
 }
 
-// Answers at increasing intervals, because a manager of an earlier release does not understand and asks again.
+// Answers at increasing intervals, because a manager may ask again and again.
 void Raft::answer_replaced(const std::string& peer) {
   if (may_tell() && notices_.take_answer(peer)) tell_replaced(peer);
 }

@@ -140,7 +140,7 @@ class EventLog {
   virtual Result<void> drop_before(LogIndex first) = 0;
 
   // Stores the oldest unpacked records up to `upto` in less space, and those that fill_before() adds later. They read
-  // as before, but releases before 0.2 cannot open the log afterwards. May run beside append.
+  // as before. May run beside append.
   virtual Result<void> pack(LogIndex /*upto*/) { return {}; }
 
   // Replaces these records, in rising order, by their public form (chain.h), all or none. Skips those before first().

@@ -1,7 +1,10 @@
 #include "events/store/log_level.h"
 
+#include <algorithm>
+
 #include "events/domain/access.h"
 #include "events/domain/plain_backups.h"
+#include "events/domain/reasons.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/spec/volume_options.h"
 #include "events/domain/values.h"
@@ -67,27 +70,15 @@ std::uint32_t level_of(const Event& event) {
   }
 }
 
-std::uint32_t level_of_release(std::string_view version) {
-  if (version.starts_with("0.1.") || version.starts_with("0.2.")) return kFirstLogLevel;
-  return version.starts_with("0.3.") ? 2 : kLogLevel;
-}
+std::uint32_t readable_level(const NodeDescription& node) { return std::max(node.log_level(), kPreviousLogLevel); }
 
-void drop_resolved_image(Event& event) {
+// Without a pin, the nodes look the name of the image up.
+void drop_optional_parts(Event& event) {
+  reasons::drop(event);
   if (!has_resolved_image(service_spec_in(event))) return;
   ServiceSpec& spec = event.has_service_created() ? *event.mutable_service_created()->mutable_spec()
                                                   : *event.mutable_service_updated()->mutable_spec();
   spec.mutable_task()->mutable_container()->clear_pin();
-}
-
-bool lower_to_first_level(Event& event) {
-  if (const std::string removed = event.content_kept().content().payload(); !removed.empty()) {
-    event.clear_id();
-    event.mutable_payload_erased()->set_payload(removed);  // at this level no other version can have that content
-  }
-  if (event.service_updated().skips_run()) return false;
-  if (event.has_service_updated()) event.mutable_service_updated()->clear_keeps_run();
-  if (event.has_service_rolled_back()) event.mutable_service_rolled_back()->clear_keeps_run();
-  return level_of(event) == kFirstLogLevel;
 }
 
 }  // namespace skein

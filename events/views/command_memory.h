@@ -2,7 +2,7 @@
 // it did the first time. First in, first out by log index, therefore the same on every manager.
 //
 // A command that was refused or changed nothing left no record and is not here.
-// Fingerprints are not part of the digest, and have a list of their own in snapshots: managers of 0.2 do not keep them.
+// Fingerprints are not part of the digest, and have a list of their own in snapshots.
 #pragma once
 #include <cstddef>
 #include <cstdint>

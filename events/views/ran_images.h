@@ -10,7 +10,7 @@ namespace skein {
 
 // The pinned image, if there is one. Else the distinct images of its running tasks that follow its spec, the newest
 // first. Without such tasks, the one that it last ran under the name in its spec. Empty: unknown, because no task has
-// started yet, or its node runs release 0.2.
+// started yet, or its node has not reported the image.
 std::vector<ExactImage> ran_images(const View& view, const Service& service);
 
 // The image to pin so that the service runs again what it runs in `view`. nullopt: unknown; or its spec has a digest,

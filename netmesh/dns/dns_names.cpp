@@ -100,7 +100,7 @@ void DnsNames::add_container(const WantedSandbox& sandbox, const TaskNetwork& at
 }
 
 // A service's name wins over what tasks are called. Containers of different nodes may have one name. One without
-// aliases is stopped, or on a node of release 0.2, and counts only if nothing else has its name.
+// aliases is stopped, and counts only if nothing else has its name.
 void DnsNames::add_tasks(const Overlay& overlay, Names& names) {
   std::map<std::string, Named> called, stopped;
   MeshTask told;

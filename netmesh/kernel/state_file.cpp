@@ -43,12 +43,7 @@ std::shared_ptr<const NetworkChanges> read_changes(CodedInputStream& in) {
   return record.ends_with(checksum_of(bytes)) && changes->ParseFromString(bytes) ? changes : nullptr;
 }
 
-struct ParsedStateFile {
-  std::shared_ptr<const SwarmNetworks> state;
-  bool has_changes = false;
-};
-
-ParsedStateFile parse_state_file(const std::string& bytes) {
+std::shared_ptr<const SwarmNetworks> parse_state_file(const std::string& bytes) {
   const std::uint32_t changes_tag = WireFormatLite::MakeTag(kChangesField, WireFormatLite::WIRETYPE_LENGTH_DELIMITED);
   CodedInputStream in{reinterpret_cast<const std::uint8_t*>(bytes.data()), static_cast<int>(bytes.size())};
   int state_size = 0;
@@ -65,21 +60,13 @@ ParsedStateFile parse_state_file(const std::string& bytes) {
     if (!changes) break;
     later.push_back(std::move(changes));
   }
-  return {std::make_shared<const SwarmNetworks>(SwarmNetworks{std::move(state)}.with(later)),
-          std::cmp_less(state_size, bytes.size())};
+  return std::make_shared<const SwarmNetworks>(SwarmNetworks{std::move(state)}.with(later));
 }
 
 }  // namespace
 
 StateFile::StateFile(std::string path) : path_{std::move(path)} {
-  const std::optional<std::string> bytes = read_file(path_);
-  const ParsedStateFile parsed = bytes ? parse_state_file(*bytes) : ParsedStateFile{};
-  state_ = parsed.state;
-  has_changes_ = parsed.has_changes;
-}
-
-StateFile::~StateFile() {
-  if (has_changes_) (void)rewrite();
+  if (const std::optional<std::string> bytes = read_file(path_)) state_ = parse_state_file(*bytes);
 }
 
 Result<void> StateFile::save(std::shared_ptr<const SwarmNetworks> state) {
@@ -99,7 +86,6 @@ bool StateFile::append_changes_since(const SwarmNetworks& before) {
   if (record.size() >= room_) return false;
   const UniqueFd file{::open(path_.c_str(), O_WRONLY | O_APPEND | O_NOFOLLOW | O_CLOEXEC)};
   room_ -= record.size();
-  has_changes_ = true;
   return file && write_all(file.get(), record) && ::fdatasync(file.get()) == 0;
 }
 
@@ -107,14 +93,12 @@ Result<void> StateFile::rewrite() {
   const std::string bytes = state_->encoded_state();
   if (auto replaced = replace_file(path_, bytes, Flush::content); !replaced) return replaced;
   room_ = bytes.size();
-  has_changes_ = false;
   return {};
 }
 
 Result<void> StateFile::remove() {
   state_.reset();
   room_ = 0;
-  has_changes_ = false;
   if (::unlink(path_.c_str()) == 0 || errno == ENOENT) return {};
   return Refusal{Errc::fault, fmt::format("remove {}: {}", path_, std::strerror(errno))};
 }

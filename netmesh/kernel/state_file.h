@@ -2,8 +2,7 @@
 // hears from a leader. Keys are left out. One thread.
 //
 // The file is a NetworkState, followed by later NetworkChanges. Each of those is field 1024, and ends with its
-// 64-bit XXH3, least significant byte first. The file is rewritten when they are larger than the state. It is also
-// rewritten when it is closed, because release 0.2 ignores them.
+// 64-bit XXH3, least significant byte first. The file is rewritten when they are larger than the state.
 #pragma once
 #include <cstddef>
 #include <memory>
@@ -17,7 +16,6 @@ namespace skein::mesh {
 class StateFile {
  public:
   explicit StateFile(std::string path);  // reads it; changes that a crash has left incomplete are ignored
-  ~StateFile();
   StateFile(const StateFile&) = delete;
   StateFile& operator=(const StateFile&) = delete;
 
@@ -33,7 +31,6 @@ class StateFile {
   const std::string path_;
   std::shared_ptr<const SwarmNetworks> state_;
   std::size_t room_ = 0;  // bytes that may be appended; 0 if the file may differ from state_
-  bool has_changes_ = false;
 };
 
 }  // namespace skein::mesh

@@ -33,8 +33,7 @@ std::vector<NodePtr> all_nodes(Gateway& gateway) {
 
 bool managers_read_pins(const View& view) {
   return view.log_level() >= kResolvedImagesLevel || std::ranges::none_of(view.nodes(), [](const NodePtr& node) {
-           return node->role() == MANAGER &&
-                  level_of_release(node->description().engine_version()) < kResolvedImagesLevel;
+           return node->role() == MANAGER && readable_level(node->description()) < kResolvedImagesLevel;
          });
 }
 
@@ -57,7 +56,7 @@ bool restricts_nodes(const ExactImage& image, Gateway& gateway) {
   });
 }
 
-// "https://index.docker.io/v1/" is docker.io. Specs of release 0.3 may have the login of an earlier image.
+// "https://index.docker.io/v1/" is docker.io. Stored specs may have the login of an earlier image.
 bool is_login_for(const RegistryCredentials& login, const std::string& name) {
   if (login.server.empty()) return true;
   const std::size_t scheme = login.server.find("://");

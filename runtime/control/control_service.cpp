@@ -132,11 +132,11 @@ grpc::Status end_with(Result<Report> report, grpc::ServerWriter<Message>& out) {
   return grpc::Status::OK;
 }
 
-// For clients of 0.2, the copy has the first log level and no state digest: they refuse a higher level, and compute the
-// digest without the kinds of objects that they do not know. An appended field overrides the earlier value.
-std::string copy_for_any_release(const View& view) {
+// The previous release's client refuses a higher level than its own, and cannot compute the digest of such a state.
+// So the copy has the first level, and rises as a new log does. An appended field overrides the earlier value.
+std::string copy_for_clients(const View& view) {
   std::string bytes = view.frozen().to_bytes();
-  if (view.log_level() > kFirstLogLevel) append_field(Snapshot::kStateDigestFieldNumber, std::string_view{}, bytes);
+  if (view.log_level() > kPreviousLogLevel) append_field(Snapshot::kStateDigestFieldNumber, std::string_view{}, bytes);
   Snapshot first_level;
   first_level.set_log_level(kFirstLogLevel);
   bytes += first_level.SerializeAsString();
@@ -303,7 +303,7 @@ grpc::Status ControlService::CopyState(grpc::ServerContext* context, const contr
   std::optional<Moment> moment = moment_of(*request);
   if (!moment) (*gateway)->read([&](const View& view) { moment = view.index(); });
   std::string bytes;  // read_at works on a copy, so that nobody waits for this
-  const auto read = (*gateway)->read_at(*moment, [&](const View& view) { bytes = copy_for_any_release(view); });
+  const auto read = (*gateway)->read_at(*moment, [&](const View& view) { bytes = copy_for_clients(view); });
   if (!read) return to_status(read.refusal());
   control::StatePart part;
   for (std::size_t at = 0; at < bytes.size(); at += kPageBytes) {

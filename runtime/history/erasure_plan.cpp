@@ -41,7 +41,7 @@ void list_some(const Texts& texts, google::protobuf::RepeatedPtrField<std::strin
 bool can_erase_by_field(const View& view) {
   const auto is_new = [&view](const RaftPeer& manager) {
     const NodePtr node = view.node(manager.id());
-    return node && level_of_release(node->description().engine_version()) >= kValuesByFieldLevel;
+    return node && readable_level(node->description()) >= kValuesByFieldLevel;
   };
   return view.log_level() >= kValuesByFieldLevel || std::ranges::all_of(view.managers(), is_new);
 }
@@ -363,7 +363,7 @@ void report_erasing_managers(Gateway& gateway, EraseReport& report) {
       behind.set_node_id(id);
       behind.set_hostname(node->description().hostname());
       behind.set_reachable(node->status().state() == NodeStatus::READY &&
-                           level_of_release(node->description().engine_version()) >= kValuesByFieldLevel);
+                           readable_level(node->description()) >= kValuesByFieldLevel);
     }
   });
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "events/base/check.h"
+#include "events/store/log_level.h"
 
 namespace skein {
 namespace {
@@ -248,7 +249,7 @@ Result<ChangeReport> diff_specs(const SpecReader& reader, const control::DiffReq
   report.set_from_ns(before->time.ns);
   report.set_to_index(end.index.value());
   report.set_to_ns(end.time.ns);
-  report.set_log_level(end.log_level);
+  report.set_log_level(kPreviousLogLevel);  // that release's client prunes a stack only with it
   for (ObjectChange& change : *changes) *report.add_objects() = std::move(change);
   if (Result<void> found = AuthorSearch{with_values, *before, report, request.complete()}.run(end); !found)
     return found.refusal();

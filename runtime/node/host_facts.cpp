@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "events/base/files.h"
+#include "events/store/log_level.h"
 #include "netmesh/kernel/ipsec.h"
 #include "runtime/containers/logs/log_settings.h"
 #include "runtime/containers/oci/apparmor.h"
@@ -157,6 +158,7 @@ NodeDescription describe_node(const HostFacts& facts, const std::vector<std::str
   description.mutable_resources()->set_memory_bytes(static_cast<std::int64_t>(facts.memory_bytes));
   for (const GenericResource& item : facts.generic_resources) *description.mutable_resources()->add_generic() = item;
   description.set_engine_version(facts.engine_version);
+  description.set_log_level(kLogLevel);
   static const bool can_encrypt = mesh::can_seal();  // tried out once: the kernel stays the same
   description.set_lacks_esp(!can_encrypt);
   for (const std::string& label : facts.labels) {

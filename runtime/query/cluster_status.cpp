@@ -9,7 +9,6 @@
 #include <utility>
 
 #include "events/domain/problems.h"
-#include "runtime/query/image_places.h"
 #include "runtime/system/queue.h"
 
 namespace skein {
@@ -64,37 +63,17 @@ Problem lack_of_leader(const View& view, const std::vector<ManagerSeen>& manager
   return problem;
 }
 
-Problem leader_without_problems(const View& view, const std::string& leader_id, const std::string& why) {
-  Problem problem;
-  problem.set_code("status-unknown");
-  problem.set_kind("node");
-  problem.set_object_id(leader_id);
-  problem.set_name(hostname_or_id(view, leader_id));
-  problem.set_what("the leader does not report problems");
-  const NodePtr node = view.node(leader_id);
-  const bool is_older = node && !knows_exact_images(*node);
-  problem.set_why(is_older ? "it runs release " + node->description().engine_version() : why);
-  problem.set_has_plain_why(true);
-  problem.set_since_ns(view.time().ns);
-  return problem;
-}
-
 }  // namespace
 
 ClusterStatus logged_status(const View& view) {
   ClusterStatus status{view.problems(), {}, view.index(), view.time()};
   problems::sort_for_people(status.problems);
-  for (const RaftPeer& manager : view.managers())
-    if (const NodePtr node = view.node(manager.id()); node && !knows_exact_images(*node))
-      status.note = "the manager " + node->description().hostname() + " ran release " +
-                    node->description().engine_version() + ", which logs no problems while it leads";
   return status;
 }
 
 ClusterStatus read_status(Gateway& gateway) {
   const std::optional<Outcome> outcome = ask_leader_about_problems(gateway);
   const std::vector<ManagerSeen> managers = gateway.managers();
-  const std::string leader_id = gateway.leader_id();
   const std::string own_id = gateway.node_id();
   ClusterStatus status;
   gateway.read([&](const View& view) {
@@ -106,11 +85,7 @@ ClusterStatus read_status(Gateway& gateway) {
     }
     status.problems = view.problems();
     status.note = "the other problems are those that the log had at record " + std::to_string(view.index().value());
-    // with_release_named() gives this code to the answer of a leader of 0.2, which does not know the command.
-    const bool has_leader =
-        outcome && !leader_id.empty() && static_cast<Errc>(outcome->code()) == Errc::failed_precondition;
-    status.problems.push_back(has_leader ? leader_without_problems(view, leader_id, outcome->text())
-                                         : lack_of_leader(view, managers, own_id));
+    status.problems.push_back(lack_of_leader(view, managers, own_id));
   });
   status.at = gateway.cluster_time().value_or(status.at);
   problems::sort_for_people(status.problems);

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "events/domain/usage_steps.h"
-#include "runtime/query/image_places.h"
 
 namespace skein {
 namespace {
@@ -45,7 +44,6 @@ std::vector<NodePtr> nodes_for_usage(const View& view, const UsageRequest& reque
 // Empty: it can be asked.
 std::string why_no_usage(const Node& node, bool has_leader) {
   if (node.status().state() != NodeStatus::READY) return "it is down";
-  if (!knows_exact_images(node)) return "it runs release " + node.description().engine_version();
   return has_leader ? "" : "the swarm has no leader";
 }
 

@@ -1,5 +1,5 @@
 // Asks the nodes of a swarm what they and their tasks consume. The questions go through the leader, like logs; this
-// node is asked in the same way. Nodes that are down, run release 0.2 or do not answer are named in the answer.
+// node is asked in the same way. Nodes that are down or do not answer are named in the answer.
 //
 // Threads: any but an actor's; blocks until all nodes have answered, or for `wait`.
 #pragma once

@@ -6,7 +6,6 @@
 #include <utility>
 
 #include "events/domain/image_pins.h"
-#include "events/store/log_level.h"
 
 namespace skein {
 namespace {
@@ -36,10 +35,6 @@ std::optional<NumberedPlaces> read_places(LogInflow& inflow, const Node& node, s
 
 }  // namespace
 
-bool knows_exact_images(const Node& node) {
-  return level_of_release(node.description().engine_version()) > kFirstLogLevel;
-}
-
 Result<ImagePlaces> locate_images(Gateway& gateway, const std::vector<std::string>& references) {
   std::vector<NodePtr> nodes;
   gateway.read([&](const View& view) { nodes = view.nodes(); });
@@ -58,8 +53,7 @@ Result<ImagePlaces> locate_images(Gateway& gateway, const std::vector<std::strin
   std::vector<std::unique_ptr<LogInflow>> answers;
   for (const NodePtr& node : nodes) {
     order.set_node_id(node->id());
-    const bool can_answer = node->status().state() == NodeStatus::READY && knows_exact_images(*node);
-    answers.push_back(can_answer ? gateway.read_logs(order) : nullptr);
+    answers.push_back(node->status().state() == NodeStatus::READY ? gateway.read_logs(order) : nullptr);
   }
   const PlacesDeadline deadline = std::chrono::steady_clock::now() + kImagePlacesWait;
   for (std::size_t at = 0; at < nodes.size(); ++at) {

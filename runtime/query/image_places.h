@@ -26,15 +26,12 @@ struct ImagePlace {
 
 struct ImagePlaces {
   std::map<std::string, std::vector<ImagePlace>> of;  // by what was asked; an entry for each, sorted by node
-  std::vector<std::string> silent;                    // ids of nodes that are down, run release 0.2 or did not answer
+  std::vector<std::string> silent;                    // ids of nodes that are down or did not answer
 };
 
 // `references`: names or ids of images. Refused: there are more than kImagesAskedMax.
 Result<ImagePlaces> locate_images(Gateway& gateway, const std::vector<std::string>& references);
 Result<ImagePlaces> locate_images(Gateway& gateway, const std::vector<std::string>& references,
                                   const std::vector<NodePtr>& nodes);  // asks only these
-
-// Whether the node answers such questions, and reports the images of its tasks: releases after 0.2 do.
-bool knows_exact_images(const Node& node);
 
 }  // namespace skein

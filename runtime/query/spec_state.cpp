@@ -11,7 +11,6 @@
 #include "events/domain/file_versions.h"
 #include "events/domain/image_pins.h"
 #include "events/store/hidden_values.h"
-#include "events/store/log_level.h"
 #include "events/views/terms.h"
 
 namespace skein {
@@ -138,10 +137,7 @@ Result<void> keep_scope(ObjectPairs& pairs, const ChangeScope& scope) {
 }  // namespace
 
 SpecState spec_state_of(const View& view) {
-  SpecState state{view.index(), view.time(), kLogLevel, {}};
-  for (const NodePtr& node : view.nodes())
-    if (node->role() == MANAGER || node->spec().role() == MANAGER)
-      state.log_level = std::min(state.log_level, level_of_release(node->description().engine_version()));
+  SpecState state{view.index(), view.time(), {}};
   if (view.cluster()) state.objects.emplace_back(Aggregate::cluster, view.cluster());
   for (const AggregateRow& row : aggregate_rows())
     if (row.kind != Aggregate::certificate)  // they follow from the routes of services

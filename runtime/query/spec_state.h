@@ -20,7 +20,6 @@ inline constexpr int kChangedRecordsMax = 10'000;  // in a ChangedFieldsRequest
 struct SpecState {
   LogIndex index;
   WallTime time;
-  std::uint32_t log_level = 0;  // that all managers can read
   std::vector<Object> objects;
   std::map<std::string, ImageRun> last_images = {};  // by service id: the newest under its spec's name, without a pin
 };

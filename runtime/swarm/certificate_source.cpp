@@ -5,10 +5,9 @@
 namespace skein {
 namespace {
 
-// Managers of earlier releases send the index only.
 IssuedAt issued_at(const wire::Certificate& certificate) {
   const Result<PeerIdentity> issued = read_identity(certificate.cert_pem());
-  return issued && issued->issued.noted() ? issued->issued : IssuedAt{Term{}, LogIndex{certificate.as_of()}};
+  return issued ? issued->issued : IssuedAt{};
 }
 
 }  // namespace
@@ -44,8 +43,7 @@ Result<wire::Certificate> CertificateSource::ask_managers(const std::string& csr
   return own.renew(parts_.identity.credentials()->self, request);
 }
 
-// Asks one manager after the other, because one that is starting or stopping may not be able to answer. A manager of an
-// earlier release does not store IssuedAt in the certificate, which would then count as older than the current one.
+// Asks one manager after the other, because one that is starting or stopping may not be able to answer.
 Result<wire::Certificate> CertificateSource::ask_elsewhere(const std::string& csr_pem) {
   Refusal why{Errc::unavailable, "no manager of the swarm is known"};
   const auto status = parts_.role.status().get();
@@ -54,10 +52,8 @@ Result<wire::Certificate> CertificateSource::ask_elsewhere(const std::string& cs
     const bool expired = mine->self.valid_until < parts_.clock.now() || mine->self.valid_from > parts_.clock.now();
     Result<wire::Certificate> certificate = expired ? parts_.client.readmit(manager.addr(), *mine, csr_pem)
                                                     : parts_.client.renew(manager.addr(), *mine, csr_pem);
-    if (certificate && (expired || !mine->self.issued.noted() || issued_at(*certificate).term != Term{}))
-      return certificate;
-    why = certificate ? Refusal{Errc::unavailable, "manager " + manager.node_id() + " needs a newer version of skein"}
-                      : certificate.refusal();
+    if (certificate) return certificate;
+    why = certificate.refusal();
   }
   return why;
 }

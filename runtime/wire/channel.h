@@ -19,7 +19,7 @@ namespace skein {
 inline constexpr int kMessageBytesMax = 64 * 1024 * 1024;
 inline constexpr int kConnectMs = 3000;  // one attempt, handshake included
 // Names that every manager's certificate has. Whoever asks for the second one shows a certificate itself; the first one
-// is for those who have none yet, and for nodes of earlier releases (wire_server.h).
+// is for those who have none yet (wire_server.h).
 inline constexpr const char* kAnyManager = "swarm-manager";
 inline constexpr const char* kManagerForNodes = "swarm-ca";
 

@@ -164,7 +164,7 @@ void PeerLink::send_directly(Stream& stream) {
 
 void PeerLink::connect_directly(Stream& stream) {
   std::optional<DirectTicket> ticket = stream.ticket();
-  if (!ticket) return;  // the peer runs an earlier release
+  if (!ticket) return;
   stream.connecting = DirectConnection::dial(parts_.addr, *std::move(ticket));
   if (!stream.connecting) return drop_direct(stream);
   parts_.waits.post(

@@ -1,5 +1,7 @@
 #include "runtime/wire/swarm_services.h"
 
+#include <spdlog/spdlog.h>
+
 #include <atomic>
 #include <utility>
 #include <vector>
@@ -58,6 +60,8 @@ class RaftIntake {
     for (RaftMessage& message : *batch.mutable_messages()) {
       if (message.from() != caller_.node_id)
         return Refusal{Errc::forbidden, "a manager can send only its own messages"};
+      if (message.body_case() < RaftMessage::kSnapshotOffer)  // transfers of data have no clock
+        if (Result<void> known = check_release(caller_.node_id, message.wall_ns()); !known) return known;
       if (asks_only && !is_of_older_cluster(message)) continue;
       messages.push_back(raft::from_wire(std::move(message)));
     }
@@ -152,6 +156,11 @@ class SessionStream final : public SessionService::Reactor, public SendLine<wire
  private:
   // Whoever took a certificate that the node had before cannot make it the newest again.
   Result<void> may_say(const wire::FromAgent& message) const {
+    if (message.has_hello())
+      if (Result<void> known = check_release(caller_.node_id, message.wall_ns()); !known) {
+        spdlog::warn("nodes: session refused reason={:?}", known.refusal().text);  // that node does not log it
+        return known;
+      }
     const TlsInfo& shown = message.hello().description().tls();
     const IssuedAt issued{Term{shown.issued_term()}, LogIndex{shown.issued_index()}};
     if (call_ == WireCall::attend && issued.noted() && authorizer_.revocations().is_superseded(caller_.node_id, issued))

@@ -42,4 +42,10 @@ Result<int> agree(const WireVersions& ours, std::string_view theirs) {
                              to_text(ours), caller->oldest > ours.newest ? "this node" : "the caller")};
 }
 
+Result<void> check_release(std::string_view node_id, std::int64_t sent_wall_ns) {
+  if (sent_wall_ns != 0) return {};
+  return Refusal{Errc::failed_precondition,
+                 fmt::format("node {} runs a release before 0.3: upgrade it to 0.3 first", node_id)};
+}
+
 }  // namespace skein

@@ -11,7 +11,7 @@
 // Strangers cost little: what they send is read by a server of their own, with small messages, few streams and a bound
 // on its memory. A client names whom it wants to speak to before anything else (acceptor.h): who names this node, or
 // kManagerForNodes, must show a certificate in the handshake, and may send large messages. Whoever names kAnyManager
-// may have none, and may also be a node of an earlier release.
+// may have none.
 #pragma once
 #include <memory>
 #include <string>

@@ -98,7 +98,7 @@ class ImageSwarm {
   std::string id;
 };
 
-TEST(ImageRuns, ManyTasksLogOneEventThatEarlierReleasesMayIgnore) {
+TEST(ImageRuns, ManyTasksLogOneEventThatIsIgnorable) {
   ImageSwarm images{1};
   images.scale(30);
   EXPECT_EQ(images.logged(), ImageIds{numbered_image(1)});
@@ -108,7 +108,6 @@ TEST(ImageRuns, ManyTasksLogOneEventThatEarlierReleasesMayIgnore) {
   EXPECT_EQ(images.image_events(), 1);
   for (const RecordPtr& record : images.records())
     for (const Event& event : record->events()) EXPECT_TRUE(!event.has_image_ran() || event.ignorable());
-  images.read([](const View& view) { EXPECT_LE(view.log_level(), kFirstLogLevel); });
 }
 
 TEST(ImageRuns, TheLogSaysWhatContainersRunWhileTheTagMoves) {

@@ -6,7 +6,6 @@
 
 #include "events/domain/file_versions.h"
 #include "events/domain/kept_contents.h"
-#include "events/store/log_level.h"
 #include "tests/actors/secret_rig.h"
 #include "tests/actors/test_swarm.h"
 
@@ -107,15 +106,6 @@ TEST_F(SecretVersionsTest, WithoutTheSettingsAllIsAsInSwarm) {
   run(removal("shop_pw"));
   EXPECT_FALSE(is_stored(first));
   EXPECT_TRUE(cluster()->kept().empty());
-}
-
-TEST_F(SecretVersionsTest, BesideAnEarlierReleaseARemovalErasesAndNoVersionIsMade) {
-  Event kept = kept_contents::keep(*cluster(), *file("shop_pw"), true);
-  ASSERT_TRUE(lower_to_first_level(kept));
-  EXPECT_EQ(kept.payload_erased().payload(), first);
-  EXPECT_EQ(kept.id(), "");
-  Event replaced = record_at(node.done(replacement("shop_pw", "two", true)).index()).events(0);
-  EXPECT_FALSE(lower_to_first_level(replaced));
 }
 
 TEST_F(SecretVersionsTest, ARemovedSecretExpiresAlsoUnderANewLeader) {

@@ -177,16 +177,17 @@ TEST(SwarmTest, NewKindsOfEventsWaitUntilTheLastManagerIsUpdated) {
     swarm.pass(5s);
   };
   Command newer;
-  newer.mutable_change_setting()->set_name("volumes.wait");
-  newer.mutable_change_setting()->set_value("off");
-  for (std::size_t at = 1; at <= 3; ++at) run_release(swarm.host(at), kFirstLogLevel);
+  AccessToken& token = *newer.mutable_create_access_token()->mutable_token();
+  token.set_name("reader");
+  token.set_digest(std::string(32, 'x'));
+  token.add_scopes(AccessToken::CATALOG);
+  for (std::size_t at = 1; at <= 3; ++at) run_release(swarm.host(at), kPreviousLogLevel);
   for (std::size_t at = 1; at <= 3; ++at) {
     EXPECT_EQ(swarm.done(*swarm.leader(), newer).code(), static_cast<std::uint32_t>(Errc::failed_precondition));
-    EXPECT_EQ(level(), 0U) << at - 1 << " of them are new";
+    EXPECT_LT(level(), kLogLevel) << at - 1 << " of them are new";
     run_release(swarm.host(at), kLogLevel);
     EXPECT_EQ(swarm.done(swarm.host(at), create_service("s" + std::to_string(at))).code(), 0U);
   }
-  EXPECT_EQ(level(), 0U) << "a manager can go back until a record needs the newer release";
   EXPECT_EQ(swarm.done(*swarm.leader(), newer).code(), 0U);
   EXPECT_EQ(level(), kLogLevel);
   swarm.expect_agreement();

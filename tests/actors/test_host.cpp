@@ -26,6 +26,7 @@ std::shared_ptr<FaultyLog> empty_log(Term term = {}) {
 NodeDescription description_of(const std::string& hostname) {
   NodeDescription description;
   description.set_hostname(hostname);
+  description.set_log_level(kLogLevel);
   description.mutable_platform()->set_os("linux");
   description.mutable_platform()->set_architecture("x86_64");
   description.mutable_resources()->set_nano_cpus(4'000'000'000);

@@ -14,6 +14,7 @@ namespace skein::test {
 NodeDescription described(const std::string& hostname) {
   NodeDescription description;
   description.set_hostname(hostname);
+  description.set_log_level(kLogLevel);
   description.mutable_platform()->set_os("linux");
   description.mutable_platform()->set_architecture("x86_64");
   description.mutable_resources()->set_nano_cpus(4'000'000'000);

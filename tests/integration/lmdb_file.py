@@ -42,13 +42,6 @@ def integer_keys(path, database):
     return keys
 
 
-def value_of(path, database, key):
-    data = _between_commits(path)
-    record = _find(data, _main_root(data), lambda name: name == database)
-    start, size = _find(data, struct.unpack_from("<Q", data, record[0] + 40)[0], lambda each: each == key)
-    return data[start:start + size]
-
-
 def flip_page_of(path, database, number):
     """Changes where the free room begins in the header of the page with integer key `number` of `database`: LMDB then
     takes other bytes for entries. -> the offset of the byte, for flip_byte"""

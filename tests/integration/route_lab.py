@@ -27,7 +27,7 @@ def make_entry_nodes(manager, *workers):
 
 
 def create_site(manager, name, *flags, status=0, program=SITE, **labels):
-    # Sorted as `docker service update` sorts them, which a leader of release 0.2 would take for a change.
+    # Sorted as `docker service update` sorts them.
     places = sorted((("/usr", "/usr"), ("/usr/lib", "/lib"), ("/usr/lib64", "/lib64"), (program, "/site.py")))
     mounts = [word for source, target in places
               for word in ("--mount", "type=bind,readonly,src=%s,dst=%s" % (source, target))]

@@ -77,16 +77,6 @@ TEST_F(NetworkStateFile, KeepsUnknownAndLongFields) {
   }
 }
 
-TEST_F(NetworkStateFile, IsAPlainStateAfterItIsClosed) {
-  change();
-  change();
-  ASSERT_NE(read_text(path), expected());
-  loaded_from(read_text(path));
-  EXPECT_EQ(read_text(copy_path), expected()) << "after a crash";
-  file.reset();
-  EXPECT_EQ(read_text(path), expected());
-}
-
 TEST_F(NetworkStateFile, GivesTheLastWholeStateAfterACrashAtAnyByte) {
   std::map<std::size_t, std::string> by_size;
   for (int step = 0; step < 4; ++step) {

@@ -1,4 +1,4 @@
-"""Nodes and clients of 0.2 and 0.3 beside this one, before and after the log has events that they cannot read."""
+"""Nodes and clients of the previous release beside this one, before and after the log's level rises."""
 import contextlib
 import lzma
 import os
@@ -14,9 +14,11 @@ from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-imp
 from route_lab import proxy_pid, route_labels  # noqa: E402  pylint: disable=wrong-import-position
 
 VOLUME = ("--mount", "type=volume,src=data,dst=/data")
+PREVIOUS, TOO_OLD = "236ebd86", "4ea57cb"  # 0.3 and 0.2
+UPGRADE_FIRST = "runs a release before 0.3: upgrade it to 0.3 first"
 
 
-def unpacked(program: str, folder: str, release: str = "4ea57cb") -> str:
+def unpacked(program: str, folder: str, release: str = PREVIOUS) -> str:
     path = os.path.join(folder, release + "-" + program)
     with lzma.open(os.path.join(os.environ["SKEIN_RELEASES"], release, program + ".xz")) as packed:
         with open(path, "wb") as file:
@@ -65,28 +67,20 @@ class LogLevelTest(unittest.TestCase):
         self.first.docker("service", "rollback", "--detach", "app")
         wait_until(lambda: contents() == ["one"], contents)
 
-    def test_images_are_logged_beside_an_old_manager_and_tags_wait_for_its_update(self) -> None:
+    def start_as(self, host: Any, program: str | None) -> None:
+        host.stop()
+        host.program = program
+        host.start()
+
+    def test_a_manager_that_is_too_old_is_told_the_step(self) -> None:
+        self.first.program = self.second.program = unpacked("skeind", self.first.home, TOO_OLD)
         self.found()
         self.second.join(self.first, "manager")
         wait_until(lambda: self.first.nodes()[self.second.name][2] == "Reachable", self.first.nodes)
-        for name in ("node1", "node2"):
-            self.first.create("on-" + name, "--constraint", "node.hostname==" + name)
-            self.first.wait_running("on-" + name, 1)
-
-        def logged() -> int:
-            return len(self.first.skein("log", "tail", "--filter", "type=ImageRan").splitlines())
-
-        self.assertEqual(logged(), 1)
-        for host in (self.first, self.second):
-            self.assertIn("the chain is intact", host.skein("log", "verify"))
-            host.skein("tag", "early", status=1)
-            self.assertIn("a newer version of skein on all managers", host.stderr)
-            self.assertIn("on-node2: the service stays down", host.skein("rehearse", "--fail", "node2", status=1))
-        self.second.stop()
-        self.second.program = None
-        self.second.start()
-        wait_until(lambda: logged() == 2, "the image of the task that ran all the time")
-        wait_until(lambda: self.first.skein("tag", "late", status=None), lambda: self.first.stderr)
+        self.start_as(self.second, None)
+        wait_until(lambda: UPGRADE_FIRST in self.first.log(), self.first.log)
+        self.start_as(self.first, self.old)
+        wait_until(lambda: self.second.http("GET", "/v1.44/nodes")[0] == 200, self.second.log, 60)
 
     def owners(self) -> str:
         return str(self.first.skein("volume", "owners", "--format", "{{.Name}} {{.Node}} {{.LeftBehindOn}}"))
@@ -99,34 +93,29 @@ class LogLevelTest(unittest.TestCase):
         self.first.wait_running("db", 1)
         self.first.create("night", "--mode", "replicated-job", "--label", "skein.cron=@yearly")
         self.first.docker("service", "update", "--detach", "--no-resolve-image", "--env-add", "A=1", "night")
-        self.first.skein("setting", "set", "volumes.wait", "off", status=1)
+        self.first.skein("access", "create", "reader", "--read-only", "--scope", "catalog", status=1)
         self.assertIn("needs a newer version of skein on all managers", self.first.stderr)
-        self.first.docker("volume", "create", "--driver", "skein", "copied", status=1)
-        self.assertIn("needs a newer version of skein on all managers", self.first.stderr)
-
         self.first.docker("secret", "create", "pw", "-", typed="one")
-        self.first.skein("secret", "update", "pw", self.write("two"), status=1)
-        self.assertIn("only updates to Labels are allowed", self.first.stderr)
-        self.first.docker("secret", "rm", "pw")
-        self.first.skein("secret", "versions", "pw", status=1)
+        self.first.skein("secret", "update", "pw", self.write("two"))
 
         def digests() -> set[str]:
             return {host.skein("log", "replay").splitlines()[2] for host in (self.first, self.second)}
 
         wait_until(lambda: len(digests()) == 1, digests)
 
-    def test_an_upgraded_cluster_finds_its_volumes_and_waits_for_them(self) -> None:
-        self.first.program = self.old
+    def test_a_log_of_the_first_level_rises_and_a_worker_that_is_too_old_is_refused(self) -> None:
+        self.first.program = self.second.program = unpacked("skeind", self.first.home, TOO_OLD)
         self.found()
         self.second.join(self.first)
         self.first.docker("node", "update", "--availability", "pause", self.first.name)
         self.first.create("db", *VOLUME)
         self.first.wait_running("db", 1)
         self.first.docker("node", "update", "--availability", "active", self.first.name)
-        self.first.stop()
-        self.first.program = None
-        self.first.start()
+        self.start_as(self.first, None)
         wait_until(lambda: self.first.http("GET", "/v1.44/swarm")[0] == 200, self.first.log)
+        wait_until(lambda: UPGRADE_FIRST in self.first.log(), self.first.log)
+        self.start_as(self.second, self.old)
+        wait_until(lambda: self.first.nodes()[self.second.name][0] == "Ready", self.first.nodes)
         wait_until(lambda: self.owners() == "data node2", self.owners)
         wait_until(lambda: self.settings()["volumes.wait"] == "on", self.settings)
         self.assertNotIn("skein setting set", self.first.skein("doctor", status=None))
@@ -135,24 +124,18 @@ class LogLevelTest(unittest.TestCase):
         self.assertIn("update it before it becomes a manager", self.first.stderr)
         self.deploy_by_the_old_client()
 
-        self.first.docker("node", "update", "--availability", "drain", self.second.name)
-        wait_until(lambda: "volume data is on node2" in self.first.docker("service", "ps", "--no-trunc", "db"),
-                   lambda: self.first.docker("service", "ps", "--no-trunc", "db"))
-
     def settings(self) -> dict[str, str]:
         rows = self.first.skein("setting", "ls", "--format", "{{.Name}} {{.Value}}", status=None).splitlines()
         return dict(row.split() for row in rows)
 
     def test_a_worker_that_serves_routes_goes_on_without_a_break(self) -> None:
-        self.first.program = self.second.program = unpacked("skeind", self.first.home, "236ebd86")
+        self.first.program = self.old
         self.found()
         self.second.join(self.first)
         self.first.create("web", *route_labels(host="web.test", port=80, https="off"))
         wait_until(lambda: self.second.curl("-fH", "Host: web.test", self.second.address)[0] == 0, self.second.log)
         proxy = proxy_pid(self.second)
-        self.first.stop()
-        self.first.program = None
-        self.first.start()
+        self.start_as(self.first, None)
         wait_until(lambda: "http.managers-only on" in self.first.skein("log", "tail", status=None), self.first.log)
         wait_until(lambda: self.first.skein("route", "nodes").count("serving") == 2, self.first.log)
         self.assertEqual(self.first.get("/nodes/" + self.second.name)["Spec"]["Labels"], {"skein.entry": "upgraded"})
@@ -160,9 +143,7 @@ class LogLevelTest(unittest.TestCase):
 
     def test_settings_and_images_become_safe_with_the_last_manager_and_no_task_restarts(self) -> None:
         def upgrade(host: Any, program: str | None) -> None:
-            host.stop()
-            host.program = program
-            host.start()
+            self.start_as(host, program)
             wait_until(lambda: [row[0] for row in self.first.nodes().values()] == ["Ready"] * 2
                        if self.first.http("GET", "/v1.44/nodes")[0] == 200 else False, host.log, 60)
 
@@ -172,12 +153,12 @@ class LogLevelTest(unittest.TestCase):
             self.first.wait_running("shop_web", 2)
             return {task["ID"] for task in self.first.tasks("shop_web", running=False)}
 
-        self.first.program = self.old
+        self.first.program = self.second.program = unpacked("skeind", self.first.home, TOO_OLD)
         self.found()
         self.second.join(self.first, "manager")
         wait_until(lambda: self.first.nodes()[self.second.name][2] == "Reachable", self.first.nodes)
         for host in (self.first, self.second):
-            upgrade(host, unpacked("skeind", host.home, "236ebd86"))
+            upgrade(host, self.old)
         for value in ("on", "off"):
             wait_until(lambda v=value: self.first.skein("setting", "set", "volumes.move", v, status=None), "it is set")
         tasks = deploy()
@@ -197,10 +178,7 @@ class LogLevelTest(unittest.TestCase):
         self.assertEqual(len(images), 1)
 
     def deploy_by_the_old_client(self) -> None:
-        """It tries the deployment on a copy of the state first.
-
-        No task may start in that copy: the client of 0.2 can count it in freed memory, and abort.
-        """
+        """It tries the deployment on a copy of the state first."""
         client = [unpacked("skein", self.first.home), "--host", "unix://%s/control.sock" % self.first.exec_root]
         done = subprocess.run(client + ["stack", "deploy", "--detach", "--resolve-image", "never", "-c", "-", "shop"],
                               input="services: {web: {image: 'skein/whoami:1', deploy: {replicas: 0}}}",

@@ -1,4 +1,4 @@
-"""Searching output on a node of release 0.2, which knows neither stacks nor --grep, and erasing what 0.3 has left."""
+"""Searching output on a node of the previous release, and erasing what that release has left."""
 import os
 import sys
 import unittest
@@ -11,7 +11,7 @@ from log_level_test import unpacked  # noqa: E402  pylint: disable=wrong-import-
 
 
 class MixedOutputTest(unittest.TestCase):
-    def test_the_manager_searches_and_says_what_that_node_does_not_keep(self):
+    def test_a_manager_searches_the_output_of_a_stack_on_that_node(self):
         lab = Lab()
         self.addCleanup(lab.clean)
         new, old = lab.host(), lab.host()
@@ -26,16 +26,12 @@ class MixedOutputTest(unittest.TestCase):
         wait_until(lambda: new.skein("stack", "logs", "shop", status=None).count("found") == 2, lambda: new.stderr)
         lines = sorted(new.skein("stack", "logs", "--no-task-ids", "--grep", "^found", "shop").splitlines())
         self.assertEqual(lines, ["a.1@node2    | found in a", "b.1@node2    | found in b"])
-        new.docker("service", "scale", "--detach", "a=0")
-        wait_until(lambda: not new.tasks("a", running=False), "its task is forgotten")
-        new.docker("service", "logs", "a", status=1)
-        self.assertIn("on node node2 is gone: keeping it needs Skein 0.3", new.stderr)
 
     def test_an_erasure_after_an_upgrade_takes_the_output_and_names_the_labels_that_stay(self):
         lab = Lab()
         self.addCleanup(lab.clean)
         node = lab.host()
-        new, node.program = node.program, unpacked("skeind", node.home, "236ebd86")
+        new, node.program = node.program, unpacked("skeind", node.home)
         node.start().docker("swarm", "init", "--advertise-addr", node.address)
         shell_image.load(node)
         for name in ("a", "b"):

@@ -1,4 +1,4 @@
-"""Searches in a log that release 0.2 has indexed, and ids of commands beside a manager of 0.2."""
+"""Searches in a log that release 0.2 has indexed, and ids of commands beside a manager of the previous release."""
 import concurrent.futures
 import json
 import os
@@ -8,7 +8,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "integration"))
 from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-import-position
-from log_level_test import unpacked  # noqa: E402  pylint: disable=wrong-import-position
+from log_level_test import TOO_OLD, unpacked  # noqa: E402  pylint: disable=wrong-import-position
 
 SEGMENT = 4096
 
@@ -18,18 +18,15 @@ class OldHistoryTest(unittest.TestCase):
         self.lab = Lab()
         self.addCleanup(self.lab.clean)
         self.old = self.lab.host()
-        self.old.program = unpacked("skeind", self.old.home)
-        self.old.start()
 
     def test_the_terms_that_the_old_release_stored_hide_nothing(self) -> None:
         node = self.old
+        node.program = unpacked("skeind", node.home, TOO_OLD)
+        node.start()
         node.docker("swarm", "init", "--advertise-addr", node.address)
         node.docker("secret", "create", "first", "-", typed="x")
-        line = node.skein("log", "tail", "--filter", "type=SecretCreated", "--format", "json-v2")
+        line = node.http("GET", "/skein/v2/log?filter=type=SecretCreated", raw=True)[1]
         command = json.loads(line)["command"][:12]
-        self.assertIn("SecretCreated", node.skein("log", "tail", "--filter", "principal=root"))
-        node.skein("log", "tail", "--filter", "command=" + command, status=1)
-        self.assertIn("ask a manager of version 0.3", node.stderr)
 
         def create(number: int) -> int:
             return int(node.http("POST", "/v1.44/configs/create", {"Name": "c%d" % number, "Data": "eA=="})[0])
@@ -45,7 +42,8 @@ class OldHistoryTest(unittest.TestCase):
     def test_an_old_manager_agrees_on_a_log_with_fingerprints(self) -> None:
         new = self.lab.host().start()
         new.docker("swarm", "init", "--advertise-addr", new.address)
-        self.old.join(new, "manager")
+        self.old.program = unpacked("skeind", self.old.home)
+        self.old.start().join(new, "manager")
         for host in (new, self.old):
             host.docker("load", "-i", binary("whoami.tar"))
         wait_until(lambda: new.nodes()[self.old.name][2] == "Reachable", new.nodes)

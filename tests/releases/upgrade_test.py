@@ -1,6 +1,4 @@
-"""Containers that an earlier release has started stay the same under this one, and their ports go on answering. A
-manager can go back to the earlier release until all managers are updated.
-"""
+"""Containers that an earlier release has started stay the same under this one, and their ports go on answering."""
 import glob
 import lzma
 import os
@@ -9,14 +7,10 @@ import sys
 import threading
 import time
 import unittest
-import uuid
-from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "integration"))
 from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-import-position
-from lmdb_file import integer_keys  # noqa: E402  pylint: disable=wrong-import-position
-from mixed_cluster_test import log_format  # noqa: E402  pylint: disable=wrong-import-position
 
 PORTS = (8080, 8081)
 
@@ -103,67 +97,6 @@ class UpgradeTest(unittest.TestCase):
     def processes(node: Any) -> list[str]:
         ids = node.docker("ps", "--quiet").split()
         return sorted(node.docker("inspect", "--format", "{{.Name}} {{.State.Pid}}", *ids).splitlines())
-
-
-class GoingBackTest(unittest.TestCase):
-    """Release b3c7427 cannot read a log with blocks. Managers pack from record 20,480 on, after every 4,096."""
-
-    def setUp(self) -> None:
-        lab = Lab()
-        self.addCleanup(lab.clean)
-        self.first, self.second = lab.host(), lab.host()
-        self.old = unpacked(os.path.join(os.environ["SKEIN_RELEASES"], "b3c7427", "skeind.xz"), self.first.home)
-        self.first.program = self.old
-        self.first.start().docker("swarm", "init", "--advertise-addr", self.first.address)
-        self.second.start().join(self.first, "manager")
-
-    def write(self, records: int) -> None:
-        def create(_: int) -> int:
-            return self.first.http("POST", "/v1.44/configs/create", {"Name": uuid.uuid4().hex, "Data": "eA=="})[0]
-
-        with ThreadPoolExecutor(32) as pool:
-            self.assertEqual(set(pool.map(create, range(records))), {201})
-
-    def restart(self, node: Any, program: str) -> None:
-        node.stop()
-        node.program = program
-        node.start()
-        for each in (self.first, self.second):
-            wait_until(lambda n=each: n.http("GET", "/v1.44/swarm")[0] == 200, each.log)
-
-    def has_blocks(self, node: Any) -> bool:
-        return integer_keys(node.data_root + "/swarm/log/data.mdb", b"log")[0] != 1
-
-    def versions(self) -> set[str]:
-        return set(self.first.docker("node", "ls", "--format", "{{.EngineVersion}}").split())
-
-    def test_the_log_is_packed_only_when_all_managers_are_updated(self) -> None:
-        self.write(21_000)
-        self.restart(self.second, self.old)
-        self.assertFalse(self.has_blocks(self.second))
-        for node in (self.second, self.first):
-            self.restart(node, binary("skeind"))
-        wait_until(lambda: self.versions() == {self.first.docker("info", "--format", "{{.ServerVersion}}")},
-                   self.versions)
-        self.write(4096)
-        for node in (self.first, self.second):
-            wait_until(lambda n=node: self.has_blocks(n), node.log)
-            self.assertIn("equals the live state", node.skein("log", "replay"))
-        self.check_a_payload_in_the_journal_of_a_packed_log()
-
-    def check_a_payload_in_the_journal_of_a_packed_log(self) -> None:
-        def read() -> object:
-            status, answer = self.second.http("GET", "/v1.44/configs/last")
-            return status == 200 and answer["Spec"]["Data"] == "bGFzdA=="
-
-        self.first.docker("config", "create", "last", "-", typed="last")
-        wait_until(read, self.second.log)
-        self.second.kill()
-        self.assertEqual(log_format(self.second), 6)
-        self.second.start().stop()
-        self.assertEqual(log_format(self.second), 3)
-        self.second.start()
-        wait_until(read, self.second.log)
 
 
 if __name__ == "__main__":

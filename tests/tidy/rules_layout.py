@@ -73,7 +73,7 @@ INCLUDE_TABLE = [
     (["runtime/entry"], RUNTIME + DOMAIN + ["actors/ports", "netmesh/plan"]),
     (["runtime/catalog"], RUNTIME + WIRE + ["netmesh/base", "runtime/http"]),
     (IMAGES, RUNTIME + IMAGES + ["runtime/attempts"]),
-    (["runtime/containers"], CONTAINER_PARTS + ["actors/plan/network"]),
+    (["runtime/containers"], CONTAINER_PARTS + ["actors/plan/network", "events/domain"]),
     (["runtime/containers/drivers", "runtime/containers/files", "runtime/containers/logs"], CONTAINER_PARTS),
     (["runtime/containers/oci", "runtime/containers/processes"], CONTAINER_PARTS + ["events/domain/spec"]),
     (["runtime/containers/networks"], RUNTIME + DOMAIN + STORE + NET_PLAN + IMAGES + CONTAINERS + [

@@ -34,7 +34,6 @@ struct IdleNode {
   explicit IdleNode(EventLog& log) {
     NodeParts parts;
     parts.node_id = "bench";
-    parts.description.set_engine_version(SKEIN_VERSION);  // else the log is not packed
     parts.executor = &executor;
     actors.start_mesh({&plane});
     parts.actors = &actors;

@@ -33,7 +33,7 @@ class ClusterTime {
 
   std::int64_t offset_ns() const { return offset_ns_; }  // the cluster's time minus the monotonic clock
 
-  void heard(const std::string& peer, std::int64_t wall_ns, ClockReading now);  // 0: its release does not say
+  void heard(const std::string& peer, std::int64_t wall_ns, ClockReading now);  // 0: the message has no time
   void follow(std::int64_t leader_time_ns, ClockReading now);                   // likewise
   // `others`: the voters besides this manager.
   void without_leader(const std::vector<std::string>& others, ClockReading now);

@@ -2,8 +2,8 @@
 //
 // The nodes that can watch form a ring, in the order of their ids. The kWatchers nodes after a machine watch it; all
 // nodes watch the leader's. So a node's work does not grow with the swarm, and the leader's daemon has none while all
-// answer. If a node reports a silent machine, the leader asks more nodes (liveness_suspect.h). Nodes of older releases
-// cannot watch and are not watched once they have a session: only missed heartbeats count for them.
+// answer. If a node reports a silent machine, the leader asks more nodes (liveness_suspect.h). Nodes that cannot watch
+// are not watched once they have a session: only missed heartbeats count for them.
 //
 // The caller passes events, then takes orders for nodes and verdicts about machines. Pure: the caller passes the time,
 // from a monotonic clock.

@@ -50,7 +50,7 @@ bool NodeWarnings::hear_clock(std::int64_t ahead_ns, std::int64_t steady_ns) {
 
 bool NodeWarnings::hear_hello(const wire::AgentHello& hello, std::int64_t steady_ns) {
   Agent agent{hello.instance(), bounded_text(hello.addr(), kAddressShownMax)};
-  const auto known = std::ranges::find_if(agents_, [&](const Agent& each) { return each.is(agent); });
+  const auto known = std::ranges::find(agents_, agent.instance, &Agent::instance);
   if (known != agents_.end() && known == agents_.begin()) return false;
   const bool returns = known != agents_.end();
   if (returns) agents_.erase(known);

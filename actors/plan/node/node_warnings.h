@@ -25,9 +25,8 @@ class NodeWarnings {
 
  private:
   struct Agent {
-    std::uint64_t instance = 0;  // 0: of release 0.2, which differ by their addresses only
+    std::uint64_t instance = 0;
     std::string addr;
-    bool is(const Agent& other) const { return instance == other.instance && (instance != 0 || addr == other.addr); }
   };
   bool hear_clock(std::int64_t ahead_ns, std::int64_t steady_ns);
   bool hear_hello(const wire::AgentHello& hello, std::int64_t steady_ns);
@@ -44,7 +43,7 @@ class NodeWarnings {
 };
 
 // The time at which the leader logs a task's status. `report_ns` and `sent_ns` are from the node's clock, so only their
-// difference counts; `sent_ns` 0: the node's release does not say it. The result is never before the task's previous
+// difference counts; `sent_ns` 0: it is not known. The result is never before the task's previous
 // status, and never after `now_ns`.
 std::int64_t time_of_report(std::int64_t report_ns, std::int64_t sent_ns, std::int64_t previous_ns,
                             std::int64_t now_ns);

@@ -106,8 +106,7 @@ bool EntryNodes::is_drained(const std::string& task_id, std::uint64_t number) co
   return std::ranges::all_of(nodes_, [&](const auto& each) {
     const Entry& entry = each.second;
     if (!entry.node || node::is_down_or_disconnected(*entry.node)) return true;
-    if (!entry.has_session)
-      return !is_entry(entry) || entry.lacks_proxy || !route::can_serve_routes(entry.node->description());
+    if (!entry.has_session) return !is_entry(entry) || entry.lacks_proxy;
     return entry.holds != Holds::unknown && entry.confirmed >= std::min(entry.told, number) &&
            !entry.busy.contains(task_id);
   });
@@ -134,15 +133,12 @@ bool EntryNodes::has_entry_node() const {
 std::vector<EntryStatus> EntryNodes::status() const {
   std::vector<EntryStatus> all;
   for (const auto& [id, entry] : nodes_) {
-    if (!is_entry(entry) || (entry.lacks_proxy && route::can_serve_routes(entry.node->description()))) continue;
+    if (!is_entry(entry) || entry.lacks_proxy) continue;
     EntryStatus& one = all.emplace_back();
     one.set_node_id(id);
     one.set_hostname(entry.node->description().hostname());
     one.set_addr(entry.node->status().addr());
-    if (!route::can_serve_routes(entry.node->description())) {
-      one.set_state(EntryStatus::FAILED);
-      one.set_problem("it runs skein " + entry.node->description().engine_version() + ", and routes need 0.3");
-    } else if (!entry.has_session || node::is_down_or_disconnected(*entry.node)) {
+    if (!entry.has_session || node::is_down_or_disconnected(*entry.node)) {
       one.set_state(EntryStatus::SILENT);
     } else if (!entry.problem.empty()) {
       one.set_state(EntryStatus::FAILED);

@@ -26,7 +26,7 @@ class EntryNodes {
   void set_cluster(ClusterPtr cluster);
   void set_node(const NodePtr& node, bool removed);
   void set_session(const std::string& node_id, bool is_open);
-  void set_without_proxy(const std::string& node_id);  // its agent is simulated, or of an earlier release
+  void set_without_proxy(const std::string& node_id);  // its agent is simulated
   // The nodes in the result count as told up to `number`. Without routes, or without news, others are not visited.
   Audience take(std::uint64_t number, bool has_routes, bool has_news);
   void confirm(const std::string& node_id, const RouteReport& report);

@@ -16,7 +16,6 @@ class PlaceTable {
   Result<void> check(const std::string& service_id, const ServiceSpec& spec) const;
   // The service has all that `specs` ask for, and nothing else. Null pointers are skipped.
   void hold(const std::string& service_id, const std::vector<const ServiceSpec*>& specs);
-  bool has_routes() const { return !routed_.empty(); }
 
  private:
   struct Holder {

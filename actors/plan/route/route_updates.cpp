@@ -174,7 +174,7 @@ EntryRoute RouteUpdates::entry_route(const RoutedService& known, const RouteSpec
   };
   if (!settings_.network_id().empty() && std::ranges::any_of(known.tasks, lacks_ingress))
     problems_[entry.key()] =
-        "tasks that release 0.2 has created are not on the ingress network; replace them with "
+        "some tasks are not on the ingress network; replace them with "
         "docker service update --force " +
         spec.name();
   entry.set_counted(known.service->canary().active());

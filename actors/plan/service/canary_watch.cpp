@@ -44,8 +44,7 @@ void CanaryWatch::expect_entry_nodes(const Service& service, const std::vector<c
   for (const Node* node : nodes) {
     const bool was_down =
         node->status().state() == NodeStatus::DOWN && node->down_since_ns() < service.update_status().started_at_ns();
-    if (!was_down && route::is_entry_node(*node, route::EntryRule::managers) &&
-        route::can_serve_routes(node->description()))
+    if (!was_down && route::is_entry_node(*node, route::EntryRule::managers))
       reporters_.try_emplace(node->description().hostname(), Reporter{now_ns_, 0});
   }
 }

@@ -127,7 +127,7 @@ struct VolumeFacts {
   bool is_manager(const std::string& node_id) const;
   std::string host_of(const std::string& node_id) const;  // empty: it was removed
   bool is_ready(const std::string& node_id) const;
-  bool keeps_volumes(const std::string& node_id) const;  // false: its session has shown that it runs release 0.2
+  bool keeps_volumes(const std::string& node_id) const;  // false: its agent has no volumes, as in a load test
   bool is_lost(const std::string& node_id) const;        // down or removed
   std::string hostname(const std::string& node_id) const;
 

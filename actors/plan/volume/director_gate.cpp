@@ -300,7 +300,7 @@ TaskError why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, st
     return {fmt::format("{}, which is down; {}", where, successor ? "a copy takes over" : successor.refusal().text)};
   }
   if (!facts.is_ready(volume.owner())) return {where + ", which does not answer"};
-  if (!facts.keeps_volumes(volume.owner())) return {where + ", which runs an earlier release"};
+  if (!facts.keeps_volumes(volume.owner())) return {where + ", which does not manage volumes"};
   if (volume.move().has_restores()) return {fmt::format("volume {} is being restored", name)};
   if (volume.move().phase() == VolumeMove::STOPPING) return {why_being_moved(facts, name, &volume.move())};
   const VolumeReport* report = facts.report(volume.owner(), volume);

@@ -125,7 +125,7 @@ void stop_drained(const VolumeFacts& facts, const WaitingTask& user, VolumeDecis
 
 std::string obstacle_to_leaving(const VolumeFacts& facts, const std::string& name, const std::string& node_id) {
   if (!facts.is_ready(node_id)) return facts.hostname(node_id) + " is not ready";
-  if (!facts.keeps_volumes(node_id)) return facts.hostname(node_id) + " runs an earlier release";
+  if (!facts.keeps_volumes(node_id)) return facts.hostname(node_id) + " does not manage volumes";
   if (plain_backups::restore_of(*facts.cluster, name, {}) != nullptr) return "it is being restored";
   if (name.find("{{") != std::string::npos) return "its name has a template other than the slot and the service's name";
   if (facts.plain.nodes_mounting(name).contains(node_id)) return "its data is not on that node, but mounted there";

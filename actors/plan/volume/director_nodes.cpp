@@ -83,7 +83,7 @@ std::string obstacle_for_volume(const VolumeFacts& facts, const std::string& nam
   if (node == nullptr) return "is not in the cluster";
   if (node->status().state() != NodeStatus::READY) return "is not ready";
   if (node->spec().availability() != NodeSpec::ACTIVE) return "is drained or paused";
-  if (!facts.keeps_volumes(node_id)) return "runs an earlier release";
+  if (!facts.keeps_volumes(node_id)) return "does not manage volumes";
   if (!is_plain && !can_store_pools(*node)) return "lacks btrfs-progs, or a kernel with btrfs and loop devices";
   if (!node->description().disk_trouble().empty()) return "cannot store data: " + node->description().disk_trouble();
   if (!suits_volume(facts, name, is_plain, *node)) return "does not meet the constraints of the volume's services";

@@ -321,10 +321,6 @@ std::vector<std::string> places_of(const ServiceSpec& spec) {
 
 std::string key_of(const std::string& service_id, const RouteSpec& route) { return service_id + "." + route.name(); }
 
-bool can_serve_routes(const NodeDescription& node) {
-  return !node.engine_version().starts_with("0.1.") && !node.engine_version().starts_with("0.2.");
-}
-
 std::vector<std::string> file_names(const ServiceSpec& spec, const std::string& typed) {
   const std::string prefix = service::stack_prefix(spec);
   if (prefix.empty()) return {typed};

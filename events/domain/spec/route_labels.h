@@ -41,8 +41,6 @@ std::vector<std::string> places_of(const ServiceSpec& spec);
 
 std::string key_of(const std::string& service_id, const RouteSpec& route);  // EntryRoute.key
 
-bool can_serve_routes(const NodeDescription& node);  // by its release
-
 // The names under which a secret or config of a label is looked for, in order: in the service's stack, then as typed.
 std::vector<std::string> file_names(const ServiceSpec& spec, const std::string& typed);
 

@@ -35,7 +35,7 @@ namespace skein {
 struct JournalMark {
   bool in_use = false;         // the journal may hold records that are not here; older versions then refuse to open
   std::uint64_t taken_up = 0;  // its last entry that is here
-  bool has_payloads = false;   // it may hold payloads, too; releases before 0.3 then refuse to open
+  bool has_payloads = false;   // it may hold payloads, too
   bool operator==(const JournalMark&) const = default;
 };
 

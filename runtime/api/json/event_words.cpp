@@ -50,7 +50,7 @@ std::string node_spec_text(const NodeSpec& spec) {
 std::string node_status_text(const NodeStatus& status) {
   std::string out{name_of(status.state())};
   if (!status.message().empty()) out += ": " + status.message();
-  // A leader of release 0.2 keeps `early` when the node is back.
+  // Records of release 0.2 keep `early` when the node is back.
   return status.early() && status.state() == NodeStatus::DOWN ? out + " (single replicas still wait for it)" : out;
 }
 

@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "events/base/text_encoding.h"
-#include "events/store/log_level.h"
 
 namespace skein {
 namespace {
@@ -25,11 +24,6 @@ Result<std::unique_ptr<NodeConnection>> NodeConnection::open(Gateway& gateway, c
   if (!node) return Refusal{Errc::unavailable, "node " + node_id + " is not a part of the swarm"};
   if (node->status().state() == NodeStatus::DOWN)
     return Refusal{Errc::unavailable, "node " + shown_name_of(*node) + " is down"};
-  const std::string& release = node->description().engine_version();
-  if (level_of_release(release) == kFirstLogLevel)
-    return Refusal{Errc::unavailable, fmt::format("node {} runs release {}, which takes no calls from managers; type "
-                                                  "the command on that node, or upgrade it",
-                                                  shown_name_of(*node), release)};
   return std::make_unique<NodeConnection>(gateway, *node, caller);
 }
 

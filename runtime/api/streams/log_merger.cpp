@@ -25,9 +25,8 @@ std::string whole_second_after(WallTime time) {
 
 }  // namespace
 
-LogMerger::LogMerger(Gateway& gateway, const LogScope& scope, const LogQuery& query, const LineFilter& filter,
-                     LogClient& client)
-    : gateway_{gateway}, scope_{scope}, query_{query}, filter_{filter}, client_{client}, here_{gateway.node_id()} {}
+LogMerger::LogMerger(Gateway& gateway, const LogScope& scope, const LogQuery& query, LogClient& client)
+    : gateway_{gateway}, scope_{scope}, query_{query}, client_{client}, here_{gateway.node_id()} {}
 
 bool LogMerger::take(const std::string& task_id, const LogLine& line) {
   ++lines_;
@@ -48,24 +47,13 @@ void LogMerger::name_task(const std::string& task_id, const TaskSource& source) 
   if (named_.insert(task_id).second) client_.source(task_id, source);
 }
 
-// A node of release 0.2 names no task, and ignores `grep`.
 void LogMerger::take_message(const LogPlace& place, const wire::LogLines& lines, LinePositions& seen) {
   for (const wire::LogGap& each : lines.gaps())
     gap_on(place.node_id, each.task_id(), WallTime{each.until_ns()}, each.why());
   for (const wire::TaskLogLine& each : lines.lines()) {
     const LogLine line{each.error_stream(), WallTime{each.at_ns()}, each.text()};
     seen[each.task_id()].pass(line);
-    if (!filter_.passes(line.text)) continue;
-    if (!named_.contains(each.task_id())) {
-      TaskSource of{each.service_id(), each.slot(), place.node_id};
-      if (of.service_id.empty())
-        gateway_.read([&](const View& view) {
-          const TaskPtr task = view.task(each.task_id());
-          of.service_id = task ? task->service_id() : place.only_service;
-          of.slot = task ? task->slot() : 0;
-        });
-      name_task(each.task_id(), of);
-    }
+    if (!named_.contains(each.task_id())) name_task(each.task_id(), {each.service_id(), each.slot(), place.node_id});
     if (!take(each.task_id(), line)) return;
   }
 }
@@ -92,10 +80,8 @@ void LogMerger::report_lost_places() {
     if (!named_.contains(task->id()))
       gap_on(task->node_id(), task->id(), WallTime{task->status().at_ns()},
              "its container was lost, as in a power cut");
-  LostPlaces lost = lost_places(gateway_, scope_, query_.since);
-  if (!lost.removed.empty()) report({{std::move(lost.removed), here_, scope_.service_id}, true});
-  if (!lost.not_keeping.empty() && lines_ == 0 && !query_.follow)
-    report({{std::move(lost.not_keeping), here_, scope_.service_id}, true});
+  if (std::string lost = lost_places(gateway_, scope_, query_.since); !lost.empty())
+    report({{std::move(lost), here_, scope_.service_id}, true});
 }
 
 // Whoever has got as many last lines as they asked for does not miss earlier ones.

@@ -18,8 +18,7 @@ using LinePositions = std::map<std::string, LinePosition>;  // by task
 class LogMerger final : public LogTaker {
  public:
   // All arguments outlive it.
-  LogMerger(Gateway& gateway, const LogScope& scope, const LogQuery& query, const LineFilter& filter,
-            LogClient& client);
+  LogMerger(Gateway& gateway, const LogScope& scope, const LogQuery& query, LogClient& client);
 
   bool take(const std::string& task_id, const LogLine& line) override;
   void trouble(const std::string& why) override;
@@ -44,7 +43,6 @@ class LogMerger final : public LogTaker {
   Gateway& gateway_;
   const LogScope& scope_;
   const LogQuery& query_;
-  const LineFilter& filter_;
   LogClient& client_;
   const std::string here_;
   std::set<std::string> named_;     // tasks

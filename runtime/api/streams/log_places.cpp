@@ -3,20 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <utility>
 
 #include "events/domain/reasons.h"
-#include "events/store/log_level.h"
 #include "runtime/query/joins.h"
 
 namespace skein {
 namespace {
 
 constexpr std::size_t kLostNodesNamed = 5;
-
-bool keeps_output(const Node& node) { return level_of_release(node.description().engine_version()) > kFirstLogLevel; }
 
 // False only if the View certainly has all tasks that the service has had, and their nodes.
 bool may_have_lost_tasks(const View& view, const Service& service) {
@@ -45,19 +41,17 @@ std::vector<std::string> removed_after(Gateway& gateway, std::vector<std::string
 }
 
 std::vector<LogPlace> places_of_services(const View& view, const std::set<std::string>& services) {
-  std::map<std::string, std::set<std::string>> services_on;  // by node
+  std::set<std::string> with_tasks;
   std::int64_t created_ns = INT64_MAX;
   for (const std::string& id : services) {
-    for (const TaskPtr& task : view.tasks_of_service(id)) services_on[task->node_id()].insert(id);
+    for (const TaskPtr& task : view.tasks_of_service(id)) with_tasks.insert(task->node_id());
     if (const ServicePtr service = view.service(id)) created_ns = std::min(created_ns, service->created_at_ns());
   }
   std::vector<LogPlace> places;
   for (const NodePtr& node : view.nodes()) {
-    const std::set<std::string>& there = services_on[node->id()];
-    if (!keeps_output(*node))
-      for (const std::string& service : there) places.push_back({node->id(), service, true});
-    else if (!there.empty() || node->down_since_ns() == 0 || node->down_since_ns() >= created_ns)
-      places.push_back({node->id(), "", !there.empty()});
+    const bool has_tasks = with_tasks.contains(node->id());
+    if (has_tasks || node->down_since_ns() == 0 || node->down_since_ns() >= created_ns)
+      places.push_back({node->id(), has_tasks});
   }
   return places;
 }
@@ -74,15 +68,15 @@ std::optional<std::vector<LogPlace>> log_places(Gateway& gateway, const LogScope
     if (scope.task_id.empty())
       found = places_of_services(view, scope.services());
     else if (const TaskPtr task = view.task(scope.task_id); task && view.node(task->node_id()))
-      found.push_back({task->node_id(), "", true});
+      found.push_back({task->node_id(), true});
     std::erase_if(found, [&](const LogPlace& place) { return place.node_id == here; });
     places = std::move(found);
   });
   return places;
 }
 
-LostPlaces lost_places(Gateway& gateway, const LogScope& scope, WallTime since) {
-  std::vector<std::string> removed, not_keeping;
+std::string lost_places(Gateway& gateway, const LogScope& scope, WallTime since) {
+  std::vector<std::string> removed;
   std::int64_t created_ns = INT64_MAX;
   WallTime last_record;
   gateway.read([&](const View& view) {
@@ -97,17 +91,10 @@ LostPlaces lost_places(Gateway& gateway, const LogScope& scope, WallTime since) 
         created_ns = std::min(created_ns, service->created_at_ns());
     if (created_ns == INT64_MAX) return;
     removed = view.removed_nodes();
-    for (const NodePtr& node : view.nodes())
-      if (!keeps_output(*node)) not_keeping.push_back(node->description().hostname());
   });
   if (since > last_record) removed.clear();
   if (!removed.empty()) removed = removed_after(gateway, std::move(removed), std::max(since, WallTime{created_ns}));
-  LostPlaces lost;
-  if (!removed.empty()) lost.removed = "any output on " + some_nodes(removed) + " is gone: removed from the swarm";
-  if (!not_keeping.empty())
-    lost.not_keeping =
-        "any output of removed containers on " + some_nodes(not_keeping) + " is gone: keeping it needs Skein 0.3";
-  return lost;
+  return removed.empty() ? "" : "any output on " + some_nodes(removed) + " is gone: removed from the swarm";
 }
 
 std::vector<TaskPtr> tasks_with_lost_container(Gateway& gateway, const LogScope& scope, WallTime since) {

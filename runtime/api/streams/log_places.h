@@ -12,20 +12,15 @@ namespace skein {
 // One order for another node.
 struct LogPlace {
   std::string node_id;
-  std::string only_service;  // for a node of release 0.2, which reads one service for each order; empty: the scope
-  bool has_tasks = false;    // false: it can have only the output of tasks that the cluster has forgotten
+  bool has_tasks = false;  // false: it can have only the output of tasks that the cluster has forgotten
 };
 
 // Returns nothing if the View is still at `checked`, which it sets.
 std::optional<std::vector<LogPlace>> log_places(Gateway& gateway, const LogScope& scope,
                                                 std::optional<LogIndex>& checked);
 
-// Sentences about nodes that may have had output of forgotten tasks since `since`.
-struct LostPlaces {
-  std::string removed;      // they have been removed from the swarm; empty: there are none
-  std::string not_keeping;  // they run release 0.2; likewise
-};
-LostPlaces lost_places(Gateway& gateway, const LogScope& scope, WallTime since);
+// A sentence about removed nodes that may have had output of forgotten tasks since `since`; empty: there are none.
+std::string lost_places(Gateway& gateway, const LogScope& scope, WallTime since);
 
 // Tasks of the scope that ran until `since` or later, and whose container their node did not find again.
 std::vector<TaskPtr> tasks_with_lost_container(Gateway& gateway, const LogScope& scope, WallTime since);

@@ -25,9 +25,8 @@ constexpr int kSilentAfterOrders = 3;                   // that fail in a row; a
 wire::LogOrder order_of(const LogPlace& place, const LogScope& scope, const LogQuery& query) {
   wire::LogOrder order;
   order.set_node_id(place.node_id);
-  order.set_service_id(place.only_service.empty() ? scope.service_id : place.only_service);
-  if (place.only_service.empty())
-    for (const std::string& id : scope.services()) order.add_service_ids(id);
+  order.set_service_id(scope.service_id);
+  for (const std::string& id : scope.services()) order.add_service_ids(id);
   order.set_task_id(scope.task_id);
   order.set_grep(scope.grep);
   order.set_out(query.out);
@@ -113,7 +112,7 @@ class SwarmFollower {
   void order_logs() {
     if (auto places = log_places(gateway_, scope_, checked_)) wanted_ = *std::move(places);
     for (const LogPlace& place : wanted_) {
-      const auto [entry, is_new] = nodes_.try_emplace({place.node_id, place.only_service});
+      const auto [entry, is_new] = nodes_.try_emplace(place.node_id);
       RemoteNode& node = entry->second;
       node.place = place;
       node.needs_tail = is_new ? is_first_look_ : node.needs_tail && !node.inflow;
@@ -182,9 +181,9 @@ class SwarmFollower {
   LogMerger& merger_;
   ScopeLogs here_;
   std::optional<LogIndex> checked_;
-  std::vector<LogPlace> wanted_;                                     // log_places() at checked_
-  std::map<std::pair<std::string, std::string>, RemoteNode> nodes_;  // by node and LogPlace::only_service
-  std::deque<RemoteNode*> unread_;                                   // nodes without tasks
+  std::vector<LogPlace> wanted_;             // log_places() at checked_
+  std::map<std::string, RemoteNode> nodes_;  // by node
+  std::deque<RemoteNode*> unread_;           // nodes without tasks
   std::size_t first_orders_ = 0;
   const WallTime began_ = system_time();
   bool is_first_look_ = true;
@@ -196,7 +195,7 @@ void read_swarm_logs(Gateway& gateway, const ContainerDirectory& containers, con
                      const LogQuery& query, LogClient& client) {
   const Result<LineFilter> filter = LineFilter::compile(scope.grep);
   if (!filter) return client.trouble(filter.refusal().text);
-  LogMerger merger{gateway, scope, query, *filter, client};
+  LogMerger merger{gateway, scope, query, client};
   if (query.follow) return SwarmFollower{gateway, containers, scope, query, merger}.run(client);
   ScopeLogs here{containers, scope, query};
   while (!client.gone() && here.read(merger) != LogCursor::Progress::ended) continue;

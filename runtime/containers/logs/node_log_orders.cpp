@@ -32,8 +32,6 @@ LogScope scope_of(const wire::LogOrder& order) {
   for (const wire::LogSeen& seen : order.seen()) scope.seen[seen.task_id()] = {seen.at_ns(), seen.lines()};
   scope.service_ids = {order.service_ids().begin(), order.service_ids().end()};
   scope.grep = order.grep();
-  // A manager of release 0.2 sets no service_ids, and its clients fail on lines of tasks that it has forgotten.
-  scope.has_removed = !order.service_ids().empty() || !order.task_id().empty();
   return scope;
 }
 

@@ -63,7 +63,7 @@ struct ScopeLogs::Changes {
 ScopeLogs::ScopeLogs(const ContainerDirectory& containers, LogScope scope, const LogQuery& query)
     : containers_{containers},
       history_{dynamic_cast<const OutputHistory*>(&containers)},
-      kept_{history_ != nullptr && scope.has_removed ? history_->kept_output() : nullptr},
+      kept_{history_ != nullptr ? history_->kept_output() : nullptr},
       scope_{std::move(scope)},
       services_{scope_.services()},
       filter_{LineFilter::compile(scope_.grep)},

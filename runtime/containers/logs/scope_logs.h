@@ -31,7 +31,6 @@ struct LogScope {
   std::map<std::string, LinePosition> seen = {};  // by task: it is read from there on, whatever the query says
   std::vector<std::string> service_ids = {};      // further services
   std::string grep = {};                          // only lines that match this RE2 expression; `tail` counts all lines
-  bool has_removed = true;                        // with the output of removed containers
 
   std::set<std::string> services() const;  // none for a task
 };

@@ -14,7 +14,6 @@
 #include "events/domain/file.h"
 #include "events/domain/image_pins.h"
 #include "events/domain/revert.h"
-#include "events/store/log_level.h"
 #include "events/views/event_targets.h"
 #include "runtime/api/reader_gateway.h"
 #include "runtime/history/revert/revert_moment.h"
@@ -203,16 +202,6 @@ void RevertPreparation::check_cluster(const plan::RevertDraft& draft) {
     plan_.add_refusals(
         fmt::format("a revert has at most {} steps and {} MiB of specs; revert one stack or service at a time",
                     plan::kRevertStepsMax, plan::kRevertBytesMax / 1024 / 1024));
-  bool warned = draft.images.empty();
-  for (const auto& [id, node] : now_.nodes) {
-    const NodeDescription& described = node->description();
-    if (level_of_release(described.engine_version()) > kFirstLogLevel || draft.steps.empty()) continue;
-    const std::string runs = "runs skein " + described.engine_version();
-    if (node->role() == MANAGER)
-      plan_.add_refusals("manager " + described.hostname() + " " + runs + "; a revert needs 0.3 on all managers");
-    else if (!std::exchange(warned, true))
-      plan_.add_warnings("Node " + described.hostname() + " " + runs + ", which finds images by their names only.");
-  }
 }
 
 void RevertPreparation::check_image(const ImageNeeds& needs, const ImagePlaces& places) {

@@ -105,8 +105,8 @@ Result<void> ArchiveLoader::name_by_digest(const StagedArchive& archive, const R
   if (!proof && sender == ImageSender::worker)
     return Refusal{Errc::failed_precondition,
                    "a sharing node has image " + reference.familiar() +
-                       ", but no manifest that proves this digest; pull the image again on that node, with Skein 0.3 "
-                       "or later, or name it by a tag alone"};
+                       ", but no manifest that proves this digest; pull the image again on that node, "
+                       "or name it by a tag alone"};
   image.digests.push_back(reference.name() + "@" + reference.digest);
   if (!proof) return {};
   image.manifest = proof->manifest;

@@ -74,7 +74,7 @@ Answer meaning_of(int error) {
 std::optional<std::chrono::nanoseconds> ahead(const grpc::ClientContext& context, WallTime asked, WallTime answered) {
   const auto& said = context.GetServerInitialMetadata();
   const auto found = said.find(kClockKey);
-  if (found == said.end()) return std::nullopt;  // a manager of an earlier release
+  if (found == said.end()) return std::nullopt;
   std::int64_t theirs = 0;
   const grpc::string_ref& text = found->second;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), theirs);

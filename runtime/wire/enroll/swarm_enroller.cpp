@@ -76,7 +76,6 @@ Result<wire::Certificate> SwarmEnroller::issue(const Seen& seen, const std::stri
   certificate.set_cert_pem(*std::move(chain));
   certificate.set_root_ca_cert_pem(trusted_roots(*seen.cluster));
   certificate.set_role(subject.role);
-  certificate.set_as_of(seen.at.index.value());
   return certificate;
 }
 

@@ -50,8 +50,8 @@ TEST_F(NodeWarningsTest, TwoMachinesAreLoggedTwiceAMinute) {
   EXPECT_EQ(logged, 4);
 }
 
-TEST_F(NodeWarningsTest, AgentsOfAnEarlierReleaseDifferByAddress) {
-  for (int turn = 0; turn < 5; ++turn) hello(0, turn % 2 == 0 ? "10.0.0.2" : "10.0.0.1", turn);
+TEST_F(NodeWarningsTest, TheAddressesOfBothMachinesAreNamed) {
+  for (int turn = 0; turn < 5; ++turn) hello(1 + turn % 2, turn % 2 == 0 ? "10.0.0.2" : "10.0.0.1", turn);
   EXPECT_EQ(warnings.text(), "two machines use the identity of this node (10.0.0.1 and 10.0.0.2)");
 }
 
@@ -75,7 +75,7 @@ TEST_F(NodeWarningsTest, AWrongClockChangesTheStatusOnlyWhenItChangesMuch) {
 
 TEST(TimeOfReport, KeepsOnlyTheAgeThatTheNodeSays) {
   EXPECT_EQ(time_of_report(9'000, 9'030, 100, 200), 170);
-  EXPECT_EQ(time_of_report(9'000, 0, 100, 200), 200) << "an earlier release";
+  EXPECT_EQ(time_of_report(9'000, 0, 100, 200), 200) << "without the time of sending";
   EXPECT_EQ(time_of_report(9'000, 10, 100, 200), 200) << "its clock was set back in between";
   EXPECT_EQ(time_of_report(1, std::numeric_limits<std::int64_t>::max(), 100, 200), 100);
   EXPECT_EQ(time_of_report(std::numeric_limits<std::int64_t>::min(), 5, 100, 200), 200);

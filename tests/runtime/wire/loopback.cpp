@@ -135,6 +135,7 @@ raft::Message heartbeat(const std::string& from, const std::string& to, std::uin
   out.head.set_from(from);
   out.head.set_to(to);
   out.head.set_term(term);
+  out.head.set_wall_ns(1);
   out.head.mutable_heartbeat();
   return out;
 }

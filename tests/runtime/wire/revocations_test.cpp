@@ -129,6 +129,7 @@ TEST(SupersededCertificate, OpensNoSessionAndCannotBecomeTheNewestAgain) {
 
   const auto hello = [](std::uint64_t index) {
     auto message = std::make_shared<wire::FromAgent>();
+    message->set_wall_ns(1);
     TlsInfo& tls = *message->mutable_hello()->mutable_description()->mutable_tls();
     tls.set_issued_term(2);
     tls.set_issued_index(index);

@@ -11,6 +11,7 @@ namespace {
 
 std::shared_ptr<const wire::FromAgent> word(std::size_t bytes = 0) {
   auto out = std::make_shared<wire::FromAgent>();
+  out->set_wall_ns(1);
   out->mutable_hello()->set_addr(std::string(bytes, 'x'));
   return out;
 }
@@ -75,6 +76,16 @@ TEST_F(SessionCreditTest, AMessageThatIsTooLongEndsTheSession) {
   ASSERT_TRUE(why);
   EXPECT_EQ(why->code, Errc::exhausted);
   EXPECT_TRUE(session.said->ends.take());
+}
+
+TEST_F(SessionCreditTest, AHelloWithoutAClockIsOfAReleaseThatIsTooOld) {
+  auto message = std::make_shared<wire::FromAgent>();
+  message->mutable_hello();
+  said->put(message);
+  const auto why = told->ends.take();
+  ASSERT_TRUE(why);
+  EXPECT_EQ(why->text, "node " + object_id('w') + " runs a release before 0.3: upgrade it to 0.3 first");
+  EXPECT_EQ(session.said->messages.size(), 0U);
 }
 
 TEST_F(SessionCreditTest, AMessageThatCannotBeParsedEndsTheSession) {

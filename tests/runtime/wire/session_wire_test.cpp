@@ -18,6 +18,7 @@ namespace {
 
 std::shared_ptr<const wire::FromAgent> hello(const std::string& addr) {
   auto out = std::make_shared<wire::FromAgent>();
+  out->set_wall_ns(1);
   out->mutable_hello()->set_addr(addr);
   return out;
 }

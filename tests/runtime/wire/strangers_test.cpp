@@ -115,8 +115,7 @@ TEST_F(StrangersTest, ThosePlacesOfNodesAreClosedToThem) {
   EXPECT_TRUE(open->WaitForConnected(std::chrono::system_clock::now() + std::chrono::seconds{60}));
 }
 
-// Nodes of earlier releases name any manager, too.
-TEST_F(StrangersTest, ANodeOfAnEarlierReleaseIsServedBesideThem) {
+TEST_F(StrangersTest, ANodeThatNamesAnyManagerIsServedBesideThem) {
   const auto stub = wire::Enroll::NewStub(open_channel(host_.addr(), kAnyManager, client_tls(*node_)));
   grpc::ClientContext context;
   say_versions(context);

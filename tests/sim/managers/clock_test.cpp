@@ -271,24 +271,5 @@ TEST_F(ClockTest, TasksOfANodeThatIsDownAreNotGivenUpByAJump) {
   });
 }
 
-TEST_F(ClockTest, TheTimeGoesOnAndIsSetBackOnlyWhenAllManagersCanReadThat) {
-  swarm.found(3);
-  TestHost& old = swarm.host(3);
-  old.log_level = 1;
-  restart(old);
-  swarm.pass(1s);
-  set_all_clocks(24h);
-  swarm.pass(3s);
-  set_all_clocks(0s);
-  swarm.pass(10s);
-  EXPECT_EQ(log_ahead(), 24h) << "it runs on from the last record";
-  EXPECT_EQ(steps(), 0);
-  old.log_level = kLogLevel;
-  restart(old);
-  swarm.pass(4s);
-  EXPECT_EQ(log_ahead(), 0s);
-  swarm.expect_agreement();
-}
-
 }  // namespace
 }  // namespace skein::test

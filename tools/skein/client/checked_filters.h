@@ -8,7 +8,7 @@
 namespace skein::cli {
 
 // Parses them (runtime/event_stream/event_filters.h); the hostname of a node also stands for its principal, as on a
-// terminal. invalid: no log can match a filter; or this log lacks a name, unless the caller `follows` and may wait for it.
+// terminal. invalid: no log can match a filter; or this log lacks a name, unless the caller `follows`.
 Result<std::vector<std::string>> checked_filters(Session& session, const std::vector<std::string>& typed, bool follows);
 
 }  // namespace skein::cli
