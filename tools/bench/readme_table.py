@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints the table of the README: Skein beside dockerd and Nomad, as far as these are installed.
+"""Prints Skein beside dockerd and Nomad, as far as these are installed. The README has some of these rows.
 
 usage: sudo SKEIN_BUILD_DIR=build python3 tools/bench/readme_table.py [ROUNDS]     (default: 3, about ten minutes)
 
