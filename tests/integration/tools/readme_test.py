@@ -59,7 +59,9 @@ def pattern(lines):
     return re.compile(r"\A%s\Z" % text)
 
 
-class DocumentTest(unittest.TestCase):
+class DocumentCase(unittest.TestCase):
+    page_seconds = 120
+
     def setUp(self):
         self.lab = Lab()
         self.addCleanup(self.lab.clean)
@@ -81,7 +83,8 @@ class DocumentTest(unittest.TestCase):
                            SKEIN_HOST=self.own("unix:///run/skein/control.sock"), **variables)
         with open(os.path.join(self.node.home, "out"), "w+", encoding="utf-8") as out:  # a pipe would outlive the shell
             done = subprocess.run(["nsenter", "--net=/run/netns/" + self.node.netns] + command, cwd=REPOSITORY,
-                                  env=environment, stdout=out, stderr=subprocess.STDOUT, timeout=120, check=False)
+                                  env=environment, stdout=out, stderr=subprocess.STDOUT, timeout=self.page_seconds,
+                                  check=False)
             out.seek(0)
             text = out.read()
         self.assertEqual(done.returncode, 0, text)
@@ -124,6 +127,10 @@ class DocumentTest(unittest.TestCase):
             with self.subTest(command):
                 self.assertRegex(self.printed(number), pattern([self.own(line) for line in expected]))
 
+    def type_user_page(self, page):
+        self.type(page, DOCKER_HOST=self.own("unix:///run/skein/docker.sock"),
+                  PATH=BUILD + "/bin:" + os.environ["PATH"])
+
     def own(self, text):
         """With this test's own paths, each put in once: one may contain another's name."""
         own = dict(self.paths)
@@ -145,6 +152,8 @@ class DocumentTest(unittest.TestCase):
             if os.path.exists(self.output(number)):
                 print("$ %s\n%s" % (command, self.printed(number)), end="")
 
+
+class DocumentTest(DocumentCase):
     def test_the_tour_of_the_readme(self):
         self.start()
         self.type("README.md")
@@ -154,11 +163,12 @@ class DocumentTest(unittest.TestCase):
     def test_the_user_pages(self):
         pages = user_pages()
         self.assertEqual(sorted(pages), sorted("docs/user/" + name for name in os.listdir(REPOSITORY + "/docs/user")))
+        pages.remove("docs/user/first-application.md")  # first_application_test types it
+        pages.sort(key="docs/user/backup-and-upgrade.md".__eq__)  # last, because it ends the cluster
         self.start()
         for page in pages:
             with self.subTest(page):
-                self.type(page, DOCKER_HOST=self.own("unix:///run/skein/docker.sock"),
-                          PATH=BUILD + "/bin:" + os.environ["PATH"])
+                self.type_user_page(page)
         with open(self.node.exec_root + "/run/skeind.pid", encoding="ascii") as file:
             os.kill(int(file.read()), signal.SIGKILL)
         self.quickstart("--stop")  # also what a killed daemon left
