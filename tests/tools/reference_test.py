@@ -1,7 +1,8 @@
-"""Compares the references in docs/user with what the programs print: skeind.md with `skeind --help`, skein.md with
-the `--help` of every skein command; and the table of calls in engine.md with `skeind operations`. Starts no daemon.
+"""Compares the references in docs with what the programs print: skeind.md with `skeind --help`, skein.md with
+the `--help` of every skein command; and the table of calls in calls.md with `skeind operations`. Starts no daemon.
 
-SKEIN_REWRITE=1 brings the tables up to date instead: what is new gets the program's own words, which you may improve.
+SKEIN_REWRITE=1 brings the flags and the calls up to date instead: a new flag gets the program's own words, which you
+may improve.
 """
 import json
 import os
@@ -63,7 +64,7 @@ class Page:
     """A page with tables. Rows are lists of cells; a table's heading and ruler are no rows."""
 
     def __init__(self, name):
-        self.path = os.path.join(REPOSITORY, "docs", "user", name)
+        self.path = os.path.join(REPOSITORY, "docs", name)
         with open(self.path, encoding="utf-8") as file:
             self.lines = file.read().splitlines()
 
@@ -90,20 +91,15 @@ def rewrite_flags(page, wanted):
     page.write()
 
 
-def rewrite_commands(page, wanted):
-    """A new command goes to the end of the table that has others of its group, else of the last table."""
-    places, known = {}, set()
-    for number, (names, meaning) in page.rows():
-        listed = re.findall("`([^`]*)`", names)
-        known.update(listed)
-        places.update({name.split(" ")[0]: number for name in listed})
-        places[""] = number
-        kept = ", ".join("`%s`" % name for name in listed if name in wanted)
-        page.lines[number] = "| %s | %s |" % (kept, meaning) if kept else None
-    for name in sorted(set(wanted) - known):
-        place = places.get(name.split(" ")[0], places[""])
-        page.lines[place] = "\n".join(filter(None, [page.lines[place], "| `%s` | %s |" % (name, wanted[name])]))
-    page.write()
+def listed_commands():
+    """A row of the table has groups, and the commands that each of them has."""
+    table = "\n".join(Page("user/skein.md").lines).split("| group | commands | see |\n")[1].split("\n\n")[0]
+    for row in table.splitlines():
+        groups, names = (cell.strip() for cell in row.split("|")[1:3])
+        prefixes = [group + " " for group in re.findall("`([^`]*)`", groups)]
+        if not groups or groups.endswith("or none"):
+            prefixes.append("")
+        yield from (prefix + name for prefix in prefixes for name in re.findall("`([^`]*)`", names))
 
 
 def table_of_calls():
@@ -125,12 +121,12 @@ class ReferenceTest(unittest.TestCase):
         wanted = flags(help_of("skeind"))
         self.assertGreater(len(wanted), 10)
         if REWRITE:
-            rewrite_flags(Page("skeind.md"), wanted)
-        written = {names: default.replace("`", "") for _, (names, default, _) in Page("skeind.md").rows()}
+            rewrite_flags(Page("user/skeind.md"), wanted)
+        written = {names: default.replace("`", "") for _, (names, default, _) in Page("user/skeind.md").rows()}
         self.assertEqual(written, {names: default for names, (default, _) in wanted.items()})
 
     def test_every_flag_of_dockerd_is_documented(self):
-        page = "\n".join(Page("skeind.md").lines)
+        page = "\n".join(Page("user/skeind.md").lines)
         for release in ("20.10", "28"):
             path = os.path.join(REPOSITORY, "tests", "data", "dockerd", "flags-%s.txt" % release)
             with open(path, encoding="utf-8") as file:
@@ -138,7 +134,7 @@ class ReferenceTest(unittest.TestCase):
             self.assertEqual(missing, [], release)
 
     def test_the_table_of_calls_is_the_daemons(self):
-        page, wanted = Page("engine.md"), table_of_calls()
+        page, wanted = Page("schema/calls.md"), table_of_calls()
         self.assertGreater(len(wanted), 50)
         first = page.lines.index("| action | effect | calls |") + 2
         end = (page.lines + [""]).index("", first)
@@ -151,10 +147,7 @@ class ReferenceTest(unittest.TestCase):
     def test_every_command_of_skein_is_documented(self):
         wanted = commands()
         self.assertGreater(len(wanted), 50)
-        if REWRITE:
-            rewrite_commands(Page("skein.md"), wanted)
-        written = [name for _, (names, _) in Page("skein.md").rows() for name in re.findall("`([^`]*)`", names)]
-        self.assertEqual(sorted(written), sorted(wanted))
+        self.assertCountEqual(listed_commands(), list(wanted))
 
 
 if __name__ == "__main__":
