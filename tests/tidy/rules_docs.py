@@ -1,4 +1,5 @@
-"""Rules about what pages and comments refer to: files, folders, other pages and functions exist."""
+"""Rules about what pages and comments refer to: files, folders, other pages and functions exist.
+The manual stays short, and describes the present release."""
 import posixpath
 import re
 
@@ -14,6 +15,8 @@ PATH = re.compile(r"(?<![\w/.<>~$*-])((?:%s|docs)/[\w./-]+[\w/-]|(?:[\w-]+/)*[\w
 NOT_OURS = re.compile(r"[\w/]*[A-Z]{3}|linux/|api/etcdserverpb/")
 LINK = re.compile(r"\[[^\]]*\]\(([^)\s]+)\)")
 HOP = re.compile(r"`([\w/]+\.(?:h|cpp))` \| `(\w+)\(\)`")
+MANUAL, CHANGELOG, MAX_MANUAL_WORDS = "docs/user/", "docs/user/changelog.md", 45_000
+RELEASE = re.compile(r"\b(?:[Rr]eleases?|Skein|runs?|of|before|from|by) 0\.\d+\b(?! m?s\b|\.\d+\.)")
 
 
 def pages(tree):
@@ -52,6 +55,21 @@ def named_functions_exist(tree):
                 yield Violation(path, line, "named-function", "%s has no %s()" % (file, function))
 
 
+def manual_is_short(tree):
+    """People finish the manual. Words are counted as by `wc -w`."""
+    words = sum(len(tree.text(path).split()) for path in pages(tree) if path.startswith(MANUAL))
+    if words > MAX_MANUAL_WORDS:
+        yield Violation(MANUAL, 1, "manual-size", "%d words; shorten it (limit %d)" % (words, MAX_MANUAL_WORDS))
+
+
+def manual_names_no_release(tree):
+    """Only the changelog says how releases differ."""
+    manual = [path for path in pages(tree) if path.startswith((MANUAL, "README.md")) and path != CHANGELOG]
+    for path, line, text in _lines(tree, manual):
+        if RELEASE.search(text):
+            yield Violation(path, line, "old-release", "say this in " + CHANGELOG)
+
+
 def _known(tree):
     """All files and folders, as texts write them: with all or some of their folders, sources also without ending."""
     known = set()
@@ -83,4 +101,4 @@ def _headings(tree, path):
     return {re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in titles}
 
 
-RULES = [named_files_exist, links_resolve, named_functions_exist]
+RULES = [named_files_exist, links_resolve, named_functions_exist, manual_is_short, manual_names_no_release]

@@ -55,6 +55,17 @@ class DocsRulesTest(unittest.TestCase):
         self.assertEqual(self.found("README.md", "| `events/raft/log.h` | `first()` |"),
                          [("README.md", 1, "named-function")])
 
+    def test_the_pages_of_the_manual_share_a_limit_of_words(self):
+        self.assertEqual(self.found("docs/user/one.md", "word\n" * 45_000), [])
+        self.assertEqual(self.found("docs/user/two.md", "word\n"), [("docs/user/", 1, "manual-size")])
+
+    def test_only_the_changelog_names_a_release(self):
+        self.assertEqual(self.found("docs/user/changelog.md", "Nodes of release 0.2 keep none.\n"), [])
+        for text in ("It doubles from 0.1 s on.", "restic 0.14", "by 0.0.0.0/0"):
+            self.assertEqual(self.found("docs/user/one.md", text), [], text)
+        for text in ("Nodes of release 0.2 keep none.", "If the leader runs 0.3, it waits."):
+            self.assertEqual(self.found("docs/user/one.md", text), [("docs/user/one.md", 1, "old-release")], text)
+
 
 if __name__ == "__main__":
     unittest.main()
