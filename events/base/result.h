@@ -46,9 +46,10 @@ enum class Detail : unsigned char {
   images_missing = 8,   // the rest of the backup is stored
   state_has_moved = 9,  // since the leader planned this
   node_is_silent = 10,
+  only_labels_change = 11,  // of a secret or config without versions
   // The client makes these itself.
-  no_daemon = 11,
-  interrupted = 12,
+  no_daemon = 12,
+  interrupted = 13,
 };
 
 struct Refusal {

@@ -68,7 +68,7 @@ Result<bool> check_relabel(const Kind& kind, const File& state, const Relabel& r
   if (state.revision() == 0) return not_found(kind, state);
   const bool renamed = relabel.spec.name() != state.spec().name();
   if (renamed || (relabel.data != nullptr && !same_data(*relabel.data, stored.data())))
-    return Refusal{Errc::invalid, "only updates to Labels are allowed"};
+    return invalid("only updates to Labels are allowed", Detail::only_labels_change);
   // A client that changes labels need not repeat the driver.
   if (!relabel.spec.templating().empty() && relabel.spec.templating() != state.spec().templating())
     return other_template_driver(kind, relabel.spec);

@@ -118,6 +118,7 @@ Detail of(const Refusal& refusal) {
   if (refusal.detail != Detail::none) return refusal.detail;
   if (refusal.text.starts_with("No such image")) return Detail::no_such_image;
   if (refusal.text.starts_with("No such container: task:")) return Detail::no_such_container;
+  if (refusal.text == "only updates to Labels are allowed") return Detail::only_labels_change;
   return refusal.text.contains("Pool overlaps") ? Detail::subnet_taken : Detail::none;
 }
 

@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "actors/ports/refused_outcome.h"
 #include "events/proto/control.grpc.pb.h"
 #include "runtime/grpc/status.h"
 #include "tools/skein/client/no_answer.h"
@@ -105,7 +106,7 @@ void ControlClient::reason_is(std::string reason) { state_->reason = std::move(r
 
 Result<std::unique_ptr<ControlClient>> ControlClient::to(const std::string& host) {
   if (!host.starts_with(kUnix) || host.size() == kUnix.size())
-    return Refusal{Errc::invalid, "unable to parse host \"" + host + "\": use unix://PATH"};
+    return Refusal{Errc::invalid, "unable to parse host \"" + host + "\": use unix://PATH", Detail::no_daemon};
   const std::string path = control_socket(host.substr(kUnix.size())).string();
   const auto channel = grpc::CreateCustomChannel("unix://" + path, grpc::InsecureChannelCredentials(), arguments());
   return std::unique_ptr<ControlClient>{new ControlClient{std::make_unique<State>(host, channel)}};
@@ -125,7 +126,7 @@ Result<Outcome> ControlClient::submit(Command command) {
   Outcome outcome;
   const grpc::Status status = state_->stub->Submit(&context, request, &outcome);
   if (!status.ok()) return state_->refusal(status);
-  if (outcome.code() != 0) return Refusal{static_cast<Errc>(outcome.code()), outcome.text()};
+  if (outcome.code() != 0) return refusal_in(outcome);
   return outcome;
 }
 
@@ -218,7 +219,7 @@ Result<void> ControlClient::check_rules(const Command& command) {
   if (status.error_code() == grpc::StatusCode::UNIMPLEMENTED) return {};  // a daemon of the previous release
   if (!status.ok()) return state_->refusal(status);
   if (outcome.code() == 0) return {};
-  return Refusal{static_cast<Errc>(outcome.code()), outcome.text()};
+  return refusal_in(outcome);
 }
 
 Result<WhyReport> ControlClient::why(const control::WhyRequest& request) {

@@ -64,7 +64,7 @@ Result<std::vector<std::string>> ssh_words_for(const std::string& address) {
   const std::string path = rest.substr(slash);
   if (machine.host.empty() || !is_plain_ssh_word(user, "._-@") || !is_plain_ssh_word(machine.host, "._-:%") ||
       !std::ranges::all_of(machine.port, is_digit) || !is_plain_ssh_word(path, "._-/"))
-    return invalid("unable to parse host: use ssh://[USER@]HOST[:PORT][/PATH], without a password");
+    return invalid("unable to parse host: use ssh://[USER@]HOST[:PORT][/PATH], without a password", Detail::no_daemon);
   std::vector<std::string> words{"ssh", "-T", "-o", "ConnectTimeout=30"};
   if (!user.empty()) words.insert(words.end(), {"-l", user});
   if (!machine.port.empty()) words.insert(words.end(), {"-p", machine.port});
@@ -92,7 +92,8 @@ Result<void> check_address(const DaemonAddress& address) {
   }
   for (const std::string_view scheme : {kUnixLink, kTcpLink})
     if (address.host.starts_with(scheme) && address.host.size() > scheme.size()) return {};
-  return invalid("unable to parse host \"" + address.host + "\": use unix://PATH, tcp://HOST:PORT or ssh://USER@HOST");
+  return invalid("unable to parse host \"" + address.host + "\": use unix://PATH, tcp://HOST:PORT or ssh://USER@HOST",
+                 Detail::no_daemon);
 }
 
 Result<UniqueFd> connect_unix_socket(const std::string& path) {

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "events/domain/file_versions.h"
+#include "events/domain/reasons.h"
 #include "events/views/event_targets.h"
 #include "tools/skein/commands/aggregate_commands.h"
 #include "tools/skein/commands/file_version_commands.h"
@@ -130,7 +131,7 @@ int replace_content(Session& session, const CreateFlags& flags, bool secret) {
     return session.complain(printable("no {} has the name {}; for {}, type its name, or {} characters of its id",
                                       secret ? "secret" : "config", flags.name, file.spec().name(), kPrintedIdSize));
   const auto outcome = session.client->submit(replacement_of(file, *data, secret));
-  if (!outcome && outcome.refusal().text == "only updates to Labels are allowed")
+  if (!outcome && reasons::of(outcome.refusal()) == Detail::only_labels_change)
     return session.complain(outcome.refusal().text + ": other content needs the setting secrets.versions");
   if (!outcome) return session.fail(outcome.refusal());
   if (outcome->index() == 0) {

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "events/domain/reasons.h"
 #include "events/views/event_targets.h"
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/client/restore_wait.h"
@@ -99,11 +100,10 @@ bool is_revert_confirmed(Terminal& console) {
   return lower(answer) == "y" || lower(answer) == "yes";
 }
 
-bool is_restore_step(const RevertProgress& step) { return step.text().starts_with("restore volume "); }
-
 Printable undo_command_text(const RevertReport& report) {
-  return printable("skein revert --command {}{}", short_command_id(report.id),
-                   std::ranges::any_of(report.done, is_restore_step) ? Printable{" --with-data"} : Printable{});
+  return printable(
+      "skein revert --command {}{}", short_command_id(report.id),
+      std::ranges::any_of(report.done, reasons::restores_volume) ? Printable{" --with-data"} : Printable{});
 }
 
 // With all that the plan depends on: without a scope, the command would revert the whole cluster.
@@ -124,7 +124,7 @@ std::string repetition_text(const RevertRequest& request, const RevertPlan& plan
 Result<void> await_reverted_data(Session& session, const RevertReport& report) {
   std::map<std::uint64_t, std::string> begun;
   for (const RevertProgress& step : report.done)
-    if (is_restore_step(step)) begun[step.index()] = step.name();
+    if (reasons::restores_volume(step)) begun[step.index()] = step.name();
   if (!begun.empty()) session.console.err << "Waiting for the data to return ..." << std::endl;
   return await_restores(session, std::move(begun));
 }
@@ -147,7 +147,7 @@ int show_revert_failure(Session& session, const std::string& repetition, const R
   console.err << printable("The revert has stopped: {}\n", report.ended->failure());
   if (report.ended->steps_done() == 0) return session.complain("Nothing was changed.");
   for (const RevertProgress& step : report.done) console.err << printable("  done: {}\n", step.text());
-  if (report.plan.with_data() && std::ranges::none_of(report.done, is_restore_step))
+  if (report.plan.with_data() && std::ranges::none_of(report.done, reasons::restores_volume))
     console.err << "WARNING: no volume was restored. Services that have their old spec start with the present data.\n";
   return session.complain(
       printable("To do the rest: {}\nTo undo what was done: {}", repetition, undo_command_text(report)));

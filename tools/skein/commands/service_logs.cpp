@@ -8,6 +8,7 @@
 #include <ostream>
 #include <utility>
 
+#include "events/domain/reasons.h"
 #include "runtime/input/pattern.h"
 #include "tools/skein/client/converge.h"
 #include "tools/skein/client/log_position.h"
@@ -19,8 +20,6 @@
 
 namespace skein::cli {
 namespace {
-
-constexpr std::string_view kNoticeOfLogs = "note: ";  // as in runtime/control/task_logs.h
 
 struct LogFlags {
   bool is_stack = false;
@@ -106,8 +105,9 @@ void print_line(Session& session, const LogFlags& flags, Prefixes& prefixes, con
 // Returns false if a warning makes the command fail.
 bool print_warnings(Session& session, const control::LogBatch& batch) {
   bool is_complete = true;
-  for (const std::string& warning : batch.warnings()) {
-    const bool is_notice = warning.starts_with(kNoticeOfLogs);
+  for (int at = 0; at < batch.warnings_size(); ++at) {
+    const std::string& warning = batch.warnings(at);
+    const bool is_notice = reasons::is_notice(batch, at);
     session.console.err << (is_notice ? "" : "warning: incomplete log stream: ") << warning << '\n';
     is_complete = is_complete && is_notice;
   }

@@ -55,7 +55,7 @@ ChangeReport planned_changes(const SpecState& before, const SpecState& after, bo
     // Credentials are stored anew whenever they are sent.
     auto& fields = *change.mutable_fields();
     const auto is_sent_again = [](const FieldChange& field) {
-      return field.field() == kRegistryAuthField && field.note() == "replaced";
+      return field.field() == kRegistryAuthField && field.reason() == FieldChange::REPLACED;
     };
     fields.erase(std::remove_if(fields.begin(), fields.end(), is_sent_again), fields.end());
     if (change.how() == ObjectChange::CHANGED && fields.empty() && !change.runs_again()) continue;

@@ -68,14 +68,6 @@ struct InitFlags {
   std::shared_ptr<ClusterFlags> spec;
 };
 
-// The daemon cannot say which flag helps; docker's client says it, too.
-Refusal with_advice(Refusal refusal) {
-  if (refusal.text.find("could not choose an IP address") != std::string::npos ||
-      refusal.text.find("could not find the system's IP address") != std::string::npos)
-    refusal.text += " - specify one with --advertise-addr";
-  return refusal;
-}
-
 int init(Session& session, InitFlags& flags) {
   const auto availability = parse_availability(flags.availability);
   if (!availability) return session.fail(availability.refusal());
@@ -84,7 +76,7 @@ int init(Session& session, InitFlags& flags) {
   if (auto put = flags.spec->apply(*flags.request.mutable_spec()); !put) return session.misuse(put.refusal().text);
   flags.request.set_auto_lock_managers(flags.request.spec().auto_lock_managers());
   const auto node_id = session.client->swarm_init(flags.request);
-  if (!node_id) return session.fail(with_advice(node_id.refusal()));
+  if (!node_id) return session.fail(node_id.refusal());
   session.console.out << printable("Swarm initialized: current node ({}) is now a manager.\n\n", *node_id);
   if (const int code = print_join_command(session, false); code != kDone) return code;
   session.console.out << "To add a manager to this swarm, run 'skein swarm join-token manager' and follow the "
