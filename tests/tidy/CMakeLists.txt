@@ -14,7 +14,7 @@ else()
   add_test(NAME format COMMAND false)
   set_tests_properties(format PROPERTIES DISABLED ON)  # counted as skipped
 endif()
-foreach(rules checklists docs batches input)
+foreach(rules checklists docs batches input messages)
   skein_python_test(rules_${rules}_test ${PROJECT_SOURCE_DIR}/tests/support/cases.py
     ${CMAKE_CURRENT_SOURCE_DIR}/rules_${rules}_test.py)
 endforeach()

@@ -24,6 +24,14 @@ def blank(text, keep_comments=False):
     return _TOKENS.sub(replace, text)
 
 
+def without_comments(text):
+    """The text with its strings, and with only the line ends of its comments."""
+    def replace(match):
+        token = match.group(0)
+        return "\n" * token.count("\n") if token.startswith(("//", "/*")) else token
+    return _TOKENS.sub(replace, text)
+
+
 def comments(text):
     return [match.group(0) for match in _TOKENS.finditer(text) if match.group(0).startswith(("//", "/*"))]
 

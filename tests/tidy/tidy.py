@@ -16,13 +16,14 @@ import rules_checklists
 import rules_docs
 import rules_input
 import rules_layout
+import rules_messages
 import rules_proto
 import rules_text
 import rules_threads
 from tree import Tree
 
 RULES = (rules_layout.RULES + rules_text.RULES + rules_proto.RULES + rules_docs.RULES + rules_batches.RULES
-         + rules_input.RULES + rules_checklists.RULES + rules_threads.RULES)
+         + rules_input.RULES + rules_checklists.RULES + rules_threads.RULES + rules_messages.RULES)
 
 
 def violations(root, outcomes=None):
