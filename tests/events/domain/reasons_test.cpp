@@ -116,6 +116,15 @@ TEST(Reasons, DroppingThemLeavesTheEventOfAnEarlierRelease) {
   }
 }
 
+// A leader of 0.3 logs the reason in a report as an unknown field, which libprotobuf writes after all others.
+TEST(Reasons, AManagerThatDoesNotKnowTheReasonOfATaskHasTheSameBytes) {
+  const std::string known = "state: TASK_FAILED error: 'a' oom_killed: true host_ports { target_port: 80 }";
+  auto there = reasons_example<TaskStatus>(known);
+  TaskStatus::GetReflection()->MutableUnknownFields(&there)->AddVarint(TaskStatus::kReasonFieldNumber,
+                                                                       TaskStatus::UNHEALTHY);
+  EXPECT_EQ(there.SerializeAsString(), reasons_example<TaskStatus>(known + " reason: UNHEALTHY").SerializeAsString());
+}
+
 TEST(Reasons, AReportIsNoNewsBecauseTheLogHasDroppedItsReason) {
   const auto task = reasons_example<Task>("revision: 1 status { state: TASK_FAILED error: 'a' }");
   const auto report = reasons_example<TaskStatus>("state: TASK_FAILED error: 'a' reason: UNHEALTHY");
