@@ -6,57 +6,22 @@
 #include <vector>
 
 #include "events/base/ascii.h"
-#include "events/domain/spec/route_labels.h"
 #include "runtime/api/json/certificate_json.h"
 #include "runtime/api/json/volume_words.h"
+#include "runtime/query/route_rows.h"
+#include "runtime/query/service_uses.h"
 
 namespace skein {
 namespace {
 
-void add_uses_of(const Service& service, Json& out) {
-  const ServiceSpec& spec = service.spec();
-  const auto add = [&](const char* kind, const std::vector<std::string>& names) -> Json& {
-    return out.emplace_back(Json{{"service", service.id()}, {"kind", kind}, {"names", names}});
-  };
-  const ContainerSpec& container = spec.task().container();
-  for (const FileReference& file : container.secrets()) add("secret", {file.id()});
-  for (const FileReference& file : container.configs()) add("config", {file.id()});
-  for (const Mount& mount : container.mounts())
-    if ((mount.type() == Mount::VOLUME || mount.type() == Mount::CLUSTER) && !mount.source().empty())
-      put(add("volume", {mount.source()}), "driver", mount.volume_driver());
-  for (const auto& network : spec.task().networks().empty() ? spec.networks() : spec.task().networks())
-    add("network", {network.target()});
-  for (const auto& address : service.endpoint().virtual_ips()) add("network", {address.network_id()});
-  for (const RouteSpec& each : route::routes_of(spec)) {
-    for (const std::string* typed : {&each.passwords(), &each.certificate()})
-      if (!typed->empty()) add("secret", route::file_names(spec, *typed));
-    if (!each.maintenance_page().empty()) add("config", route::file_names(spec, each.maintenance_page()));
-  }
-}
-
-Json route_option_words(const RouteSpec& spec) {
-  Json words = Json::array();
-  if (spec.maintenance()) words.push_back("maintenance");
-  if (!spec.allowed().empty()) words.push_back("allow");
-  if (!spec.passwords().empty()) words.push_back("passwords");
-  if (spec.strips_path()) words.push_back("strip-path");
-  if (spec.h2c()) words.push_back("h2c");
-  if (!spec.sticky_cookie().empty()) words.push_back("sticky");
-  return words;
-}
-
-void add_routes_of(const Service& service, const RouteStatus& status, Json& out) {
-  for (const RouteSpec& spec : route::routes_of(service.spec())) {
-    const auto problem = std::ranges::find(status.problems(), route::key_of(service.id(), spec), &RouteProblem::key);
-    for (const std::string& place : route::places_of(spec)) {
-      Json& row = out.emplace_back(Json{{"place", place},
-                                        {"service", service.id()},
-                                        {"port", spec.port()},
-                                        {"https", lower_case(RouteSpec::Https_Name(spec.https()))},
-                                        {"options", route_option_words(spec)}});
-      if (problem != status.problems().end()) row["error"] = problem->problem();
-    }
-  }
+Json route_row_json(const std::string& host_path, const RouteRow& route, const RouteStatus& status) {
+  Json row{{"place", host_path},
+           {"service", route.service->id()},
+           {"port", route.spec.port()},
+           {"https", route.https()},
+           {"options", route.options()}};
+  put(row, "error", route.problem(status));
+  return row;
 }
 
 Json certificate_row_json(const SiteCertificate& state, const Cluster& cluster, WallTime now) {
@@ -145,7 +110,9 @@ Result<Json> uses_page(const PageRequest& page) {
   std::vector<ServicePtr> services;
   if (auto read = page.read([&](const View& view) { services = view.services(); }); !read) return read.refusal();
   Json out = Json::array();
-  for (const ServicePtr& service : services) add_uses_of(*service, out);
+  for (const ServicePtr& service : services)
+    for (const ServiceUse& use : uses_of(*service))
+      out.push_back(Json{{"service", service->id()}, {"kind", aggregate_name(use.kind)}, {"names", use.names}});
   return out;
 }
 
@@ -155,10 +122,11 @@ Result<Json> routes_page(const PageRequest& page) {
   Json out{{"routes", Json::array()}, {"certificates", Json::array()}, {"entries", Json::array()}};
   Command command;
   command.mutable_read_route_status();
-  const bool has_any =
-      std::ranges::any_of(found->services, [](const ServicePtr& each) { return route::has_routes(each->spec()); });
-  const Outcome live = has_any ? leaders_part(page, std::move(command), "the entry nodes", out) : Outcome{};
-  for (const ServicePtr& service : found->services) add_routes_of(*service, live.route_status(), out["routes"]);
+  RouteRows rows;
+  for (const ServicePtr& service : found->services) add_route_rows(*service, rows);
+  const Outcome live = rows.empty() ? Outcome{} : leaders_part(page, std::move(command), "the entry nodes", out);
+  for (const auto& [host_path, row] : rows)
+    out["routes"].push_back(route_row_json(host_path, row, live.route_status()));
   const WallTime now = page.at ? found->time : page.now();
   const ValueKey key = page.value_key();
   const ClusterPtr cluster = shown_with(key, found->cluster);
@@ -171,19 +139,22 @@ Result<Json> routes_page(const PageRequest& page) {
 Result<Json> volumes_page(const PageRequest& page) {
   const Result<Inventory> found = read_inventory(page, Aggregate::volume);
   if (!found) return found.refusal();
-  Json out{{"volumes", Json::array()}, {"homes", Json::array()}};
+  Json out{{"volumes", Json::array()}, {"mounts", Json::array()}};
   Command command;
   command.mutable_read_volume_status();
   const Outcome live = found->objects.empty() ? Outcome{} : leaders_part(page, std::move(command), "the copies", out);
   const ValueKey key = page.value_key();
+  const VolumeUses uses = volume_uses(found->services, found->objects, *found->cluster);
   const auto& statuses = live.volume_status().volumes();
   for (const Object& each : found->objects) {
     const auto status = std::ranges::find(statuses, each.id(), &VolumeStatus::volume_id);
     out["volumes"].push_back(volume_row_json(*shown_with(key, each.as<ClusterVolume>()),
                                              status == statuses.end() ? VolumeStatus::default_instance() : *status));
+    out["volumes"].back()["services"] = uses.of_cluster_volumes.at(each.name());
   }
-  for (const VolumeHome& home : found->cluster->volumes())
-    out["homes"].push_back(Json{{"volume", home.volume()}, {"service", home.service()}, {"node", home.hostname()}});
+  for (const NodeVolumeUse& use : uses.of_node_volumes)
+    out["mounts"].push_back(
+        Json{{"name", use.name}, {"driver", use.driver}, {"service", use.service_id}, {"homes", use.homes}});
   return out;
 }
 

@@ -72,20 +72,22 @@ bool has_on_each_node(const ServiceSpec& spec, const std::string& volume) {
 }
 
 // The digits of the slot begin where the names of two slots differ.
+bool names_in_any_slot(const std::string& source, const std::string& service, const std::string& volume) {
+  const std::string first = volume_name(source, service, 1);
+  const std::string second = volume_name(source, service, 2);
+  const auto at = static_cast<std::size_t>(std::ranges::mismatch(first, second).in1 - first.begin());
+  if (at == first.size()) return first == volume;
+  for (std::size_t end = at + 1; end <= volume.size(); ++end) {
+    std::uint64_t slot = 0;
+    if (std::from_chars(&volume[at], &volume[end], slot).ptr != &volume[end]) break;
+    if (volume_name(source, service, slot) == volume) return true;
+  }
+  return false;
+}
+
 bool mounts_in_any_slot(const ServiceSpec& spec, const std::string& volume) {
   return std::ranges::any_of(spec.task().container().mounts(), [&](const Mount& mount) {
-    if (!is_plain_local_volume(mount)) return false;
-    const auto name_in = [&](std::uint64_t slot) { return volume_name(mount.source(), spec.name(), slot); };
-    const std::string first = name_in(1);
-    const std::string second = name_in(2);
-    const auto at = static_cast<std::size_t>(std::ranges::mismatch(first, second).in1 - first.begin());
-    if (at == first.size()) return first == volume;
-    for (std::size_t end = at + 1; end <= volume.size(); ++end) {
-      std::uint64_t slot = 0;
-      if (std::from_chars(&volume[at], &volume[end], slot).ptr != &volume[end]) break;
-      if (name_in(slot) == volume) return true;
-    }
-    return false;
+    return is_plain_local_volume(mount) && names_in_any_slot(mount.source(), spec.name(), volume);
   });
 }
 

@@ -25,6 +25,7 @@ std::vector<LocalVolume> plain_volumes(const ServiceSpec& spec, std::uint64_t sl
 std::vector<LocalVolume> local_volumes(const ServiceSpec& spec, std::uint64_t slot);  // none for a global service
 bool is_plain_local_volume(const Mount& mount);
 std::string volume_name(const std::string& name, const std::string& service, std::uint64_t slot);  // as in LocalVolume
+bool names_in_any_slot(const std::string& source, const std::string& service, const std::string& volume);  // of a mount
 
 // `current`: the service's spec. Scaling and labels replace no task, so the spec of a task cannot tell.
 bool follows(const ServiceSpec& current, const LocalVolume& volume);

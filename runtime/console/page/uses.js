@@ -1,4 +1,4 @@
-// Which services use a secret, a config, a network or a volume.
+// Which services use a secret, a config or a network.
 import { sortedBy, useData, useMemo, withQuery } from "./base.js";
 
 // -> {uses: [{service, kind, names}], error}; `uses` is undefined until it is known. A use means the first of its names

@@ -1,41 +1,33 @@
 // The volumes of services, with the nodes that have their data; and one cluster volume with its copies and snapshots.
-import { Facts, Fragment, Link, Quiet, State, Title, Trouble, bytesText, groupBy, h, useData, useMemo, useTick, withQuery } from "./base.js";
+import { Facts, Fragment, Link, Quiet, State, Title, Trouble, bytesText, groupBy, h, sortedBy, useData, useMemo, useTick, withQuery } from "./base.js";
 import { inZone, timeText } from "./moments.js";
 import { Problems } from "./problems.js";
 import { List, Table, USED_BY } from "./table.js";
-import { useUses } from "./uses.js";
-
-// A mount may name a volume by a template, such as data-{{.Task.Slot}}.
-function patternOf(name) {
-  return new RegExp("^" + name.split(/\{\{.*?\}\}/).map((part) => part.replace(/[^\w]/g, "\\$&")).join(".+") + "$");
-}
 
 // A volume that is not the cluster's is where the log has placed it, else wherever a task of its services is.
-function nodeVolumes(cluster, mounts, homes) {
-  const tasksOf = groupBy(cluster.tasks, (task) => cluster.services[task[0]].id), homesOf = groupBy(homes, (home) => home.service);
-  return [...groupBy(mounts, (use) => use.names[0])].map(([name, uses]) => {
-    const services = [...new Set(uses.map((use) => use.service))], pattern = patternOf(name);
-    const nodes = services.flatMap((service) => {
-      const placed = (homesOf.get(service.name) || []).filter((home) => pattern.test(home.volume)).map((home) => home.node);
-      return placed.length ? placed : (tasksOf.get(service.id) || []).map((task) => cluster.nodes[task[1]]?.name);
-    });
-    return { id: "node/" + name, name, driver: uses[0].driver || "local", services, nodes: [...new Set(nodes)].filter((node) => node) };
+function nodeVolumes(cluster, mounts, servicesOf) {
+  const tasksOf = groupBy(cluster.tasks, (task) => cluster.services[task[0]].id);
+  return [...groupBy(mounts, (mount) => mount.name)].map(([name, uses]) => {
+    const nodes = uses.flatMap(({ homes, service }) =>
+      (homes.length ? homes : (tasksOf.get(service) || []).map((task) => cluster.nodes[task[1]]?.name)));
+    return { id: "node/" + name, name, driver: uses[0].driver, services: servicesOf(uses.map((use) => use.service)),
+      nodes: [...new Set(nodes)].filter((node) => node) };
   });
 }
 
-// -> {rows, note, error}
-export function useVolumes(cluster, at, uses) {
+// -> {rows, isKnown, note, error}
+export function useVolumes(cluster, at) {
   const { data, error } = useData(withQuery("data/volumes", { at }), `${cluster.index} ${useTick(at ? 0 : 15)}`);
   const rows = useMemo(() => {
-    if (!data || !uses) return [];
-    const mounts = uses.filter((use) => use.kind === "volume").map((use) => ({ ...use, pattern: patternOf(use.names[0]) }));
+    if (!data) return [];
+    const byId = new Map(cluster.services.map((service) => [service.id, service]));
+    const servicesOf = (ids) => sortedBy([...new Set(ids)].flatMap((id) => byId.get(id) ?? []), (service) => service.name);
     const shared = data.volumes.map((volume) => ({
-      ...volume, driver: "skein", nodes: [volume.owner].filter((node) => node), isShared: true,
-      services: [...new Set(mounts.filter((use) => use.pattern.test(volume.name)).map((use) => use.service))],
+      ...volume, driver: "skein", nodes: [volume.owner].filter((node) => node), isShared: true, services: servicesOf(volume.services),
     }));
-    return [...shared, ...nodeVolumes(cluster, mounts.filter((use) => !shared.some((volume) => use.pattern.test(volume.name))), data.homes)];
-  }, [cluster, data, uses]);
-  return { rows, isKnown: Boolean(data && uses), note: data?.note, error };
+    return [...shared, ...nodeVolumes(cluster, data.mounts.filter((mount) => byId.has(mount.service)), servicesOf)];
+  }, [cluster, data]);
+  return { rows, isKnown: Boolean(data), note: data?.note, error };
 }
 
 const backupText = (row) => (row.backupFailure ? `failed: ${row.backupFailure}` : row.backup ? timeText(row.backup) : "");
@@ -53,11 +45,10 @@ export const VOLUME_COLUMNS = [
 ];
 
 export function Volumes({ cluster, at, query }) {
-  const { uses, error: usesError } = useUses(cluster, at);
-  const { rows, isKnown, note, error } = useVolumes(cluster, at, uses);
+  const { rows, isKnown, note, error } = useVolumes(cluster, at);
   return h(List, { title: "Volumes", label: "Name, node or service", query, columns: VOLUME_COLUMNS, rows,
     empty: isKnown ? "There are no cluster volumes, and no service mounts a named volume." : "" },
-  h(Trouble, { error: error || usesError }), note && h("p", { className: "warning" }, note));
+  h(Trouble, { error }), note && h("p", { className: "warning" }, note));
 }
 
 const COPY_COLUMNS = [
@@ -74,7 +65,7 @@ const SNAPSHOT_COLUMNS = [
 ];
 
 export function Volume({ cluster, status, at, id }) {
-  const { rows, isKnown, note, error } = useVolumes(cluster, at, useUses(cluster, at).uses);
+  const { rows, isKnown, note, error } = useVolumes(cluster, at);
   const volume = rows.find((row) => row.isShared && (row.id === id || row.name === id));
   if (!volume) return h(Fragment, null, h(Trouble, { error }), isKnown && h(Quiet, null, "There is no such cluster volume at this moment."));
   return h(Fragment, null, h(Title, { kind: "Cluster volume" }, volume.name), note && h("p", { className: "warning" }, note),

@@ -12,6 +12,7 @@
 #include "events/proof/signed_note.h"
 #include "runtime/console/local_console.h"
 #include "runtime/console/timeline.h"
+#include "runtime/query/service_uses.h"
 #include "tests/runtime/api/world.h"
 
 namespace skein {
@@ -106,6 +107,29 @@ TEST_F(ConsoleTest, ShowsTheClusterAsItIsAndAsItWas) {
   EXPECT_EQ(then["index"], before);
   EXPECT_EQ(named(then["services"], "web")["desired"], 3);
   EXPECT_EQ(then["nodes"].size(), 2U);
+}
+
+TEST_F(ConsoleTest, FindsTheHomesOfAVolumeWhoseNameIsATemplate) {
+  Event event = event_about(kWeb);
+  ServiceSpec& spec = *event.mutable_service_updated()->mutable_spec();
+  spec = simple_spec("web", "whoami:2");
+  Mount& mount = *spec.mutable_task()->mutable_container()->add_mounts();
+  mount.set_type(Mount::VOLUME);
+  mount.set_source("data-{{.Task.Slot}}");
+  const auto service = std::make_shared<Service>();
+  *service->mutable_spec() = spec;
+  Cluster cluster;
+  for (const std::string volume : {"data-2", "data-old"}) {
+    VolumeHome& home = *cluster.add_volumes();
+    home.set_volume(volume);
+    home.set_service("web");
+    home.set_hostname("has-" + volume);
+  }
+  const VolumeUses uses = volume_uses({service}, {}, cluster);
+  ASSERT_EQ(uses.of_node_volumes.size(), 1U);
+  EXPECT_EQ(uses.of_node_volumes[0].homes, std::set<std::string>{"has-data-2"});
+  world_.gateway->append(event);
+  EXPECT_EQ(named(data("/data/volumes")["mounts"], mount.source())["service"], kWeb);
 }
 
 TEST_F(ConsoleTest, SaysWhyTasksWait) {

@@ -10,9 +10,9 @@
 #include <utility>
 
 #include "events/base/ascii.h"
-#include "events/base/duration.h"
 #include "events/domain/spec/route_labels.h"
 #include "runtime/api/json/certificate_json.h"
+#include "runtime/query/route_rows.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/format/record_text.h"
 #include "tools/skein/format/text_format.h"
@@ -20,17 +20,10 @@
 namespace skein::cli {
 namespace {
 
-struct ListedRoute {
-  const Service* service = nullptr;
-  RouteSpec spec;
-};
-
-// By host and path. The result points into `answer`.
-std::map<std::string, ListedRoute> routes_in(const control::Answer& answer) {
-  std::map<std::string, ListedRoute> routes;
-  for (const Service& service : answer.services())
-    for (const RouteSpec& spec : route::routes_of(service.spec()))
-      for (const std::string& place : route::places_of(spec)) routes[place] = {&service, spec};
+// The result points into `answer`.
+RouteRows routes_in(const control::Answer& answer) {
+  RouteRows routes;
+  for (const Service& service : answer.services()) add_route_rows(service, routes);
   return routes;
 }
 
@@ -42,25 +35,7 @@ Result<RouteStatus> ask_route_status(Session& session) {
   return outcome->route_status();
 }
 
-std::string route_options(const RouteSpec& spec) {
-  std::vector<std::string> words;
-  if (spec.maintenance()) words.emplace_back("maintenance");
-  if (!spec.allowed().empty()) words.emplace_back("allow");
-  if (!spec.passwords().empty()) words.emplace_back("passwords");
-  if (!spec.certificate().empty()) words.emplace_back("certificate");
-  if (spec.strips_path()) words.emplace_back("strip-path");
-  if (spec.h2c()) words.emplace_back("h2c");
-  if (!spec.sticky_cookie().empty()) words.emplace_back("sticky");
-  if (spec.timeout_ns() != 0) words.push_back("timeout=" + go_duration(spec.timeout_ns()));
-  if (spec.idle_ns() != 0) words.push_back("idle-timeout=" + go_duration(spec.idle_ns()));
-  return fmt::format("{}", fmt::join(words, ","));
-}
-
-std::string problem_of(const RouteStatus& status, const ListedRoute& listed) {
-  const auto found =
-      std::ranges::find(status.problems(), route::key_of(listed.service->id(), listed.spec), &RouteProblem::key);
-  return found == status.problems().end() ? std::string{} : found->problem();
-}
+std::string route_options(const RouteRow& row) { return fmt::format("{}", fmt::join(row.options(), ",")); }
 
 std::vector<std::string> entry_problems(const RouteStatus& status) {
   std::vector<std::string> lines;
@@ -95,9 +70,8 @@ int list_routes(Session& session, const ReadFlags& flags) {
                {"OPTIONS", "Options"},
                {"ERROR", "Error"}}};
   for (const auto& [place, listed] : routes)
-    out.add({place, listed.service->spec().name(), std::to_string(listed.spec.port()),
-             lower_case(RouteSpec::Https_Name(listed.spec.https())), tasks[listed.service->id()],
-             route_options(listed.spec), problem_of(status, listed)});
+    out.add({place, listed.service->spec().name(), std::to_string(listed.spec.port()), listed.https(),
+             tasks[listed.service->id()], route_options(listed), listed.problem(status)});
   const int shown = session.show(out, *options);
   if (!asked) session.console.err << "The state of the entry nodes is not known: " << asked.refusal().text << '\n';
   for (const std::string& line : entry_problems(status)) session.console.err << line << '\n';
@@ -119,7 +93,7 @@ int list_entry_nodes(Session& session, const ReadFlags& flags) {
 }
 
 // As the proxy chooses: the longest path of the host, else of its wildcard.
-std::optional<std::string> matching_place(const std::map<std::string, ListedRoute>& routes, const std::string& typed) {
+std::optional<std::string> matching_place(const RouteRows& routes, const std::string& typed) {
   std::string url = lower_case(typed.substr(0, typed.find_first_of("?#")));
   if (const std::size_t scheme = url.find("://"); scheme != url.npos) url.erase(0, scheme + 3);
   const std::string host = url.substr(0, url.find_first_of(":/"));
@@ -131,7 +105,7 @@ std::optional<std::string> matching_place(const std::map<std::string, ListedRout
 }
 
 // Empty if the log does not have that record any more.
-std::string last_route_change(Session& session, const ListedRoute& listed, std::uint64_t index) {
+std::string last_route_change(Session& session, const RouteRow& listed, std::uint64_t index) {
   control::ServiceHistoryRequest request;
   request.set_service(listed.service->id());
   const Result<ChangeReport> history = session.client->service_history(request);
@@ -176,14 +150,14 @@ Result<ExplainedRoute> explain_route(Session& session, const control::WhyRequest
   const std::optional<std::string> place = matching_place(routes, request.typed());
   if (!place)
     return Refusal{Errc::not_found, "no route has " + request.typed() + "; --at finds one that existed earlier"};
-  const ListedRoute& listed = routes.at(*place);
-  const std::string options = route_options(listed.spec);
+  const RouteRow& listed = routes.at(*place);
+  const std::string options = route_options(listed);
   ExplainedRoute explained{listed.service->id(),
                            {fmt::format("Route {} leads to port {} of service {}{}.", *place, listed.spec.port(),
                                         listed.service->spec().name(), options.empty() ? "" : " (" + options + ")"),
                             last_route_change(session, listed, answer->index())}};
   if (const Result<RouteStatus> status = request.has_at() ? RouteStatus{} : ask_route_status(session)) {
-    explained.sentences.push_back(problem_of(*status, listed));
+    explained.sentences.push_back(listed.problem(*status));
     for (std::string& line : entry_problems(*status)) explained.sentences.push_back(std::move(line));
   }
   explained.sentences.push_back(certificate_trouble(session, question, *place));
