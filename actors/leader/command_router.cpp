@@ -41,6 +41,11 @@ Result<Decision> decide_node(const Node& node, const Command& command, const nod
   return node::decide(node, command.set_node_status(), context);
 }
 
+Refusal refusal_without_taker(const Command& command) {
+  if (command.body_case() == Command::BODY_NOT_SET) return {Errc::invalid, "the command is empty"};
+  return {Errc::unimplemented, "no part of the leader takes this command"};
+}
+
 void change_file(FileCommands& files, const Submit& submit) {
   const Command& command = *submit.command;
   if (command.has_relabel_secret() || command.has_relabel_config()) return files.relabel(submit);
@@ -106,10 +111,8 @@ void CommandRouter::submit(const Submit& submit) {
       return create_volume(submit);
     case Command::kReleaseVolume:
       return release_volume(submit);
-    case Command::BODY_NOT_SET:
-      return refuse(submit, {Errc::invalid, "the command is empty"});
     default:
-      return refuse(submit, {Errc::unimplemented, "no part of the leader takes this command"});
+      return refuse(submit, refusal_without_taker(*submit.command));
   }
 }
 

@@ -8,6 +8,7 @@
 #include "events/proto/history.pb.h"
 #include "events/views/changed_ids.h"
 #include "events/views/encoded_field.h"
+#include "events/views/head_fields.h"
 #include "events/views/number_index.h"
 #include "events/views/state_fields.h"
 #include "events/views/view.h"
@@ -15,20 +16,6 @@
 
 namespace skein {
 namespace {
-
-void write_head(const ViewTables& tables, StateDelta& out) {
-  out.set_index(tables.index);
-  out.set_term(tables.term);
-  out.set_at_ns(tables.at_ns);
-  out.set_record_digest(tables.record_digest);
-  *out.mutable_removed_nodes() = tables.removals.all();
-  for (const RaftPeer& manager : tables.managers) *out.add_managers() = manager;
-  out.set_log_level(tables.log_level);
-  if (!tables.erasures.records().empty()) *out.mutable_erasures() = tables.erasures;
-  for (const TimeSetBack& each : tables.set_back) *out.add_set_back() = each;
-  for (const AccessToken& token : tables.access_tokens) *out.add_access_tokens() = token;
-  for (const Problem& problem : tables.problems) *out.add_problems() = problem;
-}
 
 template <class State>
 void write_changed(const AggregateRow& row, const AggregateTable<State>& table, const ChangedIds& changed,
@@ -117,16 +104,7 @@ class Assembly {
   }
 
   void take_head(const StateDelta& newest) {
-    tables_.index = newest.index();
-    tables_.term = newest.term();
-    tables_.at_ns = newest.at_ns();
-    tables_.record_digest = newest.record_digest();
-    tables_.managers = {newest.managers().begin(), newest.managers().end()};
-    tables_.log_level = newest.log_level();
-    tables_.erasures = newest.erasures();
-    tables_.set_back = {newest.set_back().begin(), newest.set_back().end()};
-    tables_.access_tokens = {newest.access_tokens().begin(), newest.access_tokens().end()};
-    tables_.problems = {newest.problems().begin(), newest.problems().end()};
+    read_head_fields(newest, tables_);
     tables_.removals.restore(newest.removed_nodes());
   }
 
@@ -210,7 +188,7 @@ std::string View::changes_of(const ChangedIds& changed) const {
   StateDelta out;
   std::string states;
   const ViewTables& tables = *state_;
-  write_head(tables, out);
+  write_head_fields(tables, out);
   if (tables.cluster && !changed.of(Aggregate::cluster).empty()) *out.mutable_cluster() = *tables.cluster;
   each_table(tables,
              [&](const AggregateRow& row, const auto& table) { write_changed(row, table, changed, out, states); });
@@ -226,7 +204,7 @@ std::string View::whole_state() const {
   StateDelta out;
   std::string states;
   const ViewTables& tables = *state_;
-  write_head(tables, out);
+  write_head_fields(tables, out);
   out.set_whole(true);
   if (tables.cluster) *out.mutable_cluster() = *tables.cluster;
   each_table(tables, [&](const AggregateRow& row, const auto& table) {

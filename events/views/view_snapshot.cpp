@@ -5,6 +5,7 @@
 #include "events/base/check.h"
 #include "events/base/id_map.h"
 #include "events/views/encoded_field.h"
+#include "events/views/head_fields.h"
 #include "events/views/state_fields.h"
 #include "events/views/user_changes.h"
 #include "events/views/view.h"
@@ -16,16 +17,7 @@ namespace {
 constexpr std::size_t kTaskHeadMax = 1 + 5;  // tag and length
 
 void read_head(const Snapshot& snapshot, ViewTables& tables) {
-  tables.index = snapshot.index();
-  tables.term = snapshot.term();
-  tables.at_ns = snapshot.at_ns();
-  tables.record_digest = snapshot.record_digest();
-  tables.managers = {snapshot.managers().begin(), snapshot.managers().end()};
-  tables.log_level = snapshot.log_level();
-  tables.erasures = snapshot.erasures();
-  tables.set_back = {snapshot.set_back().begin(), snapshot.set_back().end()};
-  tables.access_tokens = {snapshot.access_tokens().begin(), snapshot.access_tokens().end()};
-  tables.problems = {snapshot.problems().begin(), snapshot.problems().end()};
+  read_head_fields(snapshot, tables);
   for (const ServiceImages& images : snapshot.service_images()) tables.images.restore(images);
   if (snapshot.has_cluster()) tables.cluster = std::make_shared<Cluster>(snapshot.cluster());
 }
@@ -67,10 +59,7 @@ View View::from_snapshot(const Snapshot& snapshot) {
 FrozenView View::frozen() const {
   Snapshot out;
   ViewTables& tables = *state_;
-  out.set_index(tables.index);
-  out.set_term(tables.term);
-  out.set_at_ns(tables.at_ns);
-  out.set_record_digest(tables.record_digest);
+  write_head_fields(tables, out);
   if (tables.cluster) *out.mutable_cluster() = *tables.cluster;
   for (const NodePtr& node : tables.nodes().all()) *out.add_nodes() = *node;
   move_user_changes_aside(out);
@@ -82,13 +71,6 @@ FrozenView View::frozen() const {
   });
   for (auto& spec : tables.specs.all()) shared.push_back({Snapshot::kSpecsFieldNumber, std::move(spec)});
   tables.commands.write_to(out);
-  *out.mutable_removed_nodes() = tables.removals.all();
-  for (const RaftPeer& manager : tables.managers) *out.add_managers() = manager;
-  out.set_log_level(tables.log_level);
-  if (!tables.erasures.records().empty()) *out.mutable_erasures() = tables.erasures;
-  for (const TimeSetBack& each : tables.set_back) *out.add_set_back() = each;
-  for (const AccessToken& token : tables.access_tokens) *out.add_access_tokens() = token;
-  for (const Problem& problem : tables.problems) *out.add_problems() = problem;
   for (const auto& [id, images] : tables.images.all()) *out.add_service_images() = images;
   out.set_state_digest(state_digest());
   return {std::move(out), std::move(shared), tables.tasks.bytes()};
