@@ -10,6 +10,8 @@
 #include "actors/manager/past/log_replay.h"
 #include "actors/manager/past/time_search.h"
 #include "events/domain/log_retention.h"
+#include "events/domain/plain_backups.h"
+#include "events/store/log_level.h"
 
 namespace skein {
 namespace {
@@ -115,6 +117,14 @@ void ManagerGateway::submit_then(Command command, const Caller& caller, std::fun
     command.set_id(random_id(*rng));
   }
   if (skips_canaries_ && command.has_update_service()) command.mutable_update_service()->set_skips_canary(true);
+  if (command.has_restore_plain_volume()) {  // a leader below that level takes it for an empty command
+    const std::string id = leader_id();
+    NodePtr leader;
+    read([&](const View& view) { leader = view.node(id); });
+    if (leader && id != manager_.node_id && readable_level(leader->description()) < plain_backups::kLevel)
+      return reply(refused(command.id(), {Errc::failed_precondition,
+                                          "this needs a newer version of skein on all managers; update them first"}));
+  }
   caf::anon_send(manager_.forwarder,
                  Submit{std::make_shared<const Command>(std::move(command)), caller, std::move(reply)});
 }
