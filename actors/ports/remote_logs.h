@@ -15,7 +15,6 @@ namespace skein {
 inline constexpr int kLogWindow = 8;  // messages that may be under way
 inline constexpr int kLogMessageBytes = 64 * 1024;
 inline constexpr std::size_t kInputWindow = std::size_t{kLogWindow} * kLogMessageBytes;
-// The error of an order that the leader refuses. Readers compare it, also those of other releases.
 
 inline bool is_input(const wire::LogCredit& credit) { return credit.sent_case() != wire::LogCredit::SENT_NOT_SET; }
 inline bool has_left(const wire::LogCredit& credit) { return credit.messages() == 0 && !is_input(credit); }

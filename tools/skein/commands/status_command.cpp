@@ -30,7 +30,7 @@ Listing problem_rows(const Json& status) {
     const auto text = [&problem](const char* key) { return problem.value(key, std::string{}); };
     const std::int64_t age_ns = status_time_at(status, "Time") - status_time_at(problem, "Since");
     Cell since{human_duration(std::max<std::int64_t>(age_ns, 0))};
-    // Nothing logs the beginning of these two, so they are dated by the last record.
+    // Nothing logs the beginning of this one, so it is dated by the last record.
     if (text("Code") == "no-leader") since.text = "at most " + lower(since.text);
     since.json = text("Since");
     out.add({Cell{text("Severity"), text("Severity") == "critical" ? Style::bad : Style::busy}, text("Kind"),
