@@ -8,6 +8,7 @@ import subprocess
 import unittest
 
 import readme_test
+from lab import BUILD
 
 PROGRAMS = max(glob.glob("/usr/lib/postgresql/*/bin"))
 # Does what the page needs of the official image's entrypoint.
@@ -31,14 +32,14 @@ def copy_postgresql(root):
     programs = [PROGRAMS + "/" + name for name in ("postgres", "initdb", "psql", "pg_isready")]
     programs += [os.path.dirname(PROGRAMS) + "/lib/" + name for name in ("plpgsql.so", "dict_snowball.so")]
     libraries = re.findall(r"(/\S+) \(0x", subprocess.check_output(["ldd"] + programs, text=True))
-    for path in set(programs + libraries + ["/bin/busybox"]):
+    for path in set(programs + libraries + ["/bin/busybox", "/etc/ld.so.cache"]):
         os.makedirs(root + os.path.dirname(path), exist_ok=True)
         shutil.copy(path, root + path)
     for folder in ("/usr/share/postgresql", "/usr/share/zoneinfo/Etc"):
         shutil.copytree(folder, root + folder, ignore_dangling_symlinks=True)
     for applet in ("sh", "su", "cat", "head", "chown", "chmod"):
         os.symlink("busybox", root + "/bin/" + applet)
-    for folder in ("/etc", "/tmp", "/var/lib/postgresql/data"):
+    for folder in ("/tmp", "/var/lib/postgresql/data"):
         os.makedirs(root + folder)
     os.chmod(root + "/tmp", 0o1777)
     for name, text in FILES.items():
@@ -48,12 +49,16 @@ def copy_postgresql(root):
 
 
 class FirstApplicationTest(readme_test.DocumentCase):
-    page_seconds = 480
+    page_seconds = 240
 
     def import_image(self, name, root, path, changes=()):
         flags = [word for change in changes for word in ("--change", change)]
         self.inside(["sh", "-c", 'tar -c -C "$0" %s | docker import "$@"' % path, root, *flags, "-", name],
                     DOCKER_HOST=self.own("unix:///run/skein/docker.sock"))
+
+    def show_tasks(self):
+        script = "for name in $($0 service ls -q); do $0 service ps --no-trunc $name; $0 service logs $name; done; true"
+        print(self.inside(["sh", "-c", script, BUILD + "/bin/skein"]))
 
     def test_the_page(self):
         self.paths.append(("/tmp/guestbook", self.node.home + "/guestbook"))
@@ -62,7 +67,10 @@ class FirstApplicationTest(readme_test.DocumentCase):
         copy_postgresql(root)
         self.import_image("postgres:15", root, ".", CHANGES)
         self.import_image("busybox:musl", root, "bin/busybox")
-        self.type_user_page("docs/user/first-application.md")
+        try:
+            self.type_user_page("docs/user/first-application.md")
+        finally:
+            self.show_tasks()
         self.quickstart("--stop")
         self.assertEqual(self.node.mounts(), [])
 
