@@ -43,7 +43,7 @@ class NodeVolumes::Authority final : public VolumeAuthority {
     post_([all = volumes_, caller = std::move(caller), greeting = std::move(greeting), answer = std::move(answer)] {
       const auto found = all->volumes_.find(greeting.volume_id());
       if (found == all->volumes_.end()) return answer(VolumeGreetingReply{});
-      answer(found->second.keeper.greeted(caller, greeting, all->thread_.now_ns()));
+      answer(found->second.replica.greeted(caller, greeting, all->thread_.now_ns()));
       all->step(found->second);
     });
   }
@@ -53,10 +53,10 @@ class NodeVolumes::Authority final : public VolumeAuthority {
       const auto found = all->volumes_.find(offer.volume_id());
       if (found == all->volumes_.end())
         return answer(Refusal{Errc::forbidden, "this node keeps no copy of the volume"});
-      ask(*all, found->second, [=](plan::VolumeKeeper& keeper, plan::KeeperTime&, bool is_late) {
-        const std::optional<plan::KeeperObjection> objection = keeper.begin_receiving(caller, offer);
+      ask(*all, found->second, [=](plan::VolumeReplica& replica, plan::ReplicaTime&, bool is_late) {
+        const std::optional<plan::ReplicaObjection> objection = replica.begin_receiving(caller, offer);
         if (objection && objection->may_pass && !is_late) return false;
-        answer(objection ? Result<PoolName>{objection->refusal} : keeper.pool());
+        answer(objection ? Result<PoolName>{objection->refusal} : replica.pool());
         return true;
       });
     });
@@ -66,7 +66,7 @@ class NodeVolumes::Authority final : public VolumeAuthority {
     post_([all = volumes_, id = offer.volume_id(), contents = std::move(contents)] {
       const auto found = all->volumes_.find(id);
       if (found == all->volumes_.end()) return;
-      found->second.keeper.received(contents, all->thread_.now_ns());
+      found->second.replica.received(contents, all->thread_.now_ns());
       all->step(found->second);
     });
   }
@@ -95,7 +95,7 @@ class NodeVolumes::Authority final : public VolumeAuthority {
   void find(std::string name, Answer<ClusterVolume> answer) override {
     post_([all = volumes_, name = std::move(name), answer = std::move(answer)] {
       const Kept* const kept = all->named(name);
-      answer(kept != nullptr ? Result<ClusterVolume>{kept->keeper.volume()} : no_order_for(name));
+      answer(kept != nullptr ? Result<ClusterVolume>{kept->replica.volume()} : no_order_for(name));
     });
   }
 
@@ -103,7 +103,7 @@ class NodeVolumes::Authority final : public VolumeAuthority {
     post_([all = volumes_, answer = std::move(answer)] {
       std::vector<ClusterVolume> volumes;
       for (const auto& [id, kept] : all->volumes_)
-        if (kept.keeper.has_order()) volumes.push_back(kept.keeper.volume());
+        if (kept.replica.has_order()) volumes.push_back(kept.replica.volume());
       answer(std::move(volumes));
     });
   }
@@ -112,11 +112,11 @@ class NodeVolumes::Authority final : public VolumeAuthority {
     post_([all = volumes_, name = std::move(name), answer = std::move(answer)] {
       Kept* const kept = all->named(name);
       if (kept == nullptr) return answer(no_order_for(name));
-      ask(*all, *kept, [=](plan::VolumeKeeper& keeper, plan::KeeperTime& time, bool is_late) {
-        const std::optional<plan::KeeperObjection> objection =
-            keeper.has_order() ? keeper.objection_to_mount(time) : plan::KeeperObjection{no_order_for(name)};
+      ask(*all, *kept, [=](plan::VolumeReplica& replica, plan::ReplicaTime& time, bool is_late) {
+        const std::optional<plan::ReplicaObjection> objection =
+            replica.has_order() ? replica.objection_to_mount(time) : plan::ReplicaObjection{no_order_for(name)};
         if (objection && objection->may_pass && !is_late) return false;
-        answer(objection ? Result<std::uint64_t>{objection->refusal} : keeper.volume().epoch());
+        answer(objection ? Result<std::uint64_t>{objection->refusal} : replica.volume().epoch());
         return true;
       });
     });
@@ -140,7 +140,7 @@ NodeVolumes::NodeVolumes(std::string node_id, VolumeStore& store, const Clock& c
   for (const PoolName& pool : found.pools) kept_for(pool);
   for (const VolumeNote& note : found.notes) {
     const ClusterVolume& volume = note.order().volume();
-    kept_for({volume.id(), volume.spec().name()}).keeper.resume(note, thread_.now_ns());
+    kept_for({volume.id(), volume.spec().name()}).replica.resume(note, thread_.now_ns());
   }
   store_.serve(std::make_shared<Authority>(*this));
   for (auto& [id, kept] : volumes_) step(kept);
@@ -159,7 +159,7 @@ NodeVolumes::Kept& NodeVolumes::kept_for(const PoolName& pool) {
 
 NodeVolumes::Kept* NodeVolumes::named(const std::string& name) {
   for (auto& [id, kept] : volumes_)
-    if (kept.keeper.has_order() && kept.keeper.pool().name == name) return &kept;
+    if (kept.replica.has_order() && kept.replica.pool().name == name) return &kept;
   return nullptr;
 }
 
@@ -169,11 +169,11 @@ void NodeVolumes::set_orders(const VolumeOrders& orders) {
   std::set<std::string> ordered;
   for (const VolumeOrder& order : orders.volumes()) {
     const ClusterVolume& volume = order.volume();
-    kept_for({volume.id(), volume.spec().name()}).keeper.set_order(order, fetch_for(volume, orders), thread_.now_ns());
+    kept_for({volume.id(), volume.spec().name()}).replica.set_order(order, fetch_for(volume, orders), thread_.now_ns());
     ordered.insert(volume.id());
   }
   for (auto& [id, kept] : volumes_) {
-    if (!ordered.contains(id)) kept.keeper.end_order(thread_.now_ns());
+    if (!ordered.contains(id)) kept.replica.end_order(thread_.now_ns());
     step(kept);
   }
   set_moves(orders);
@@ -182,15 +182,15 @@ void NodeVolumes::set_orders(const VolumeOrders& orders) {
 
 void NodeVolumes::shut_down(std::function<void()> done) {
   for (auto& [id, kept] : volumes_) {
-    kept.keeper.shut_down();
+    kept.replica.shut_down();
     step(kept);
   }
   await_last_changes(std::move(done));
 }
 
 void NodeVolumes::await_last_changes(std::function<void()> done) {
-  plan::KeeperTime now = time();
-  if (std::ranges::all_of(volumes_, [&](const auto& kept) { return kept.second.keeper.has_sent_last_changes(now); }))
+  plan::ReplicaTime now = time();
+  if (std::ranges::all_of(volumes_, [&](const auto& kept) { return kept.second.replica.has_sent_last_changes(now); }))
     return done();
   thread_.after(kLastChangesLookNs, [this, done = std::move(done)] { await_last_changes(done); });
 }
@@ -198,26 +198,26 @@ void NodeVolumes::await_last_changes(std::function<void()> done) {
 // A callback for any thread, which passes its values to `input` and then takes a step.
 template <class... Values, class Input>
 std::function<void(Values...)> NodeVolumes::input_for(const Kept& kept, Input input) {
-  return [this, post = thread_.post, id = kept.keeper.pool().id, serial = kept.serial, input](Values... values) {
+  return [this, post = thread_.post, id = kept.replica.pool().id, serial = kept.serial, input](Values... values) {
     post([this, id, serial, input, ... values = std::move(values)] {
       const auto found = volumes_.find(id);
       if (found == volumes_.end() || found->second.serial != serial) return;
-      input(found->second.keeper, thread_.now_ns(), values...);
+      input(found->second.replica, thread_.now_ns(), values...);
       step(found->second);
     });
   };
 }
 
 void NodeVolumes::step(Kept& kept) {
-  plan::KeeperTime now = time();
+  plan::ReplicaTime now = time();
   kept.requests.remove_if(
-      [&](const Request& request) { return request.answers(kept.keeper, now, now.reached(request.until_ns)); });
-  plan::KeeperStep step = kept.keeper.step(now);
-  const std::string& id = kept.keeper.pool().id;
+      [&](const Request& request) { return request.answers(kept.replica, now, now.reached(request.until_ns)); });
+  plan::ReplicaStep step = kept.replica.step(now);
+  const std::string& id = kept.replica.pool().id;
   run_jobs(kept, step);
-  set_port_user(id, kept.keeper.needs_port());
-  if (step.report.error().empty() && kept.keeper.needs_port()) step.report.set_error(port_retry_.error);
-  step.report.set_name(kept.keeper.pool().name);
+  set_port_user(id, kept.replica.needs_port());
+  if (step.report.error().empty() && kept.replica.needs_port()) step.report.set_error(port_retry_.error);
+  step.report.set_name(kept.replica.pool().name);
   log_changes(kept, step.report);
   if (!same(step.report, kept.report)) {
     kept.report = std::move(step.report);
@@ -229,47 +229,49 @@ void NodeVolumes::step(Kept& kept) {
   thread_.after(now.next_ns - now.now_ns, [this, id, at_ns = now.next_ns] {
     const auto found = volumes_.find(id);
     if (found == volumes_.end() || found->second.timer_ns != at_ns) return;
-    found->second.timer_ns = plan::kKeeperNever;
+    found->second.timer_ns = plan::kReplicaNever;
     this->step(found->second);
   });
 }
 
-void NodeVolumes::run_jobs(const Kept& kept, plan::KeeperStep& step) {
-  using Keeper = plan::VolumeKeeper;
+void NodeVolumes::run_jobs(const Kept& kept, plan::ReplicaStep& step) {
+  using Replica = plan::VolumeReplica;
   using Ns = std::int64_t;
   if (step.save) {
-    const auto input = [](Keeper& keeper, Ns now, const Result<void>& result) { keeper.saved(result, now); };
+    const auto input = [](Replica& replica, Ns now, const Result<void>& result) { replica.saved(result, now); };
     store_.save(std::move(*step.save), input_for<Result<void>>(kept, input));
   }
   if (step.users) {
-    const auto input = [](Keeper& keeper, Ns now, const Result<void>& result) { keeper.users_job_ended(result, now); };
-    store_.run(kept.keeper.pool().name, *step.users, input_for<Result<void>>(kept, input));
+    const auto input = [](Replica& replica, Ns now, const Result<void>& result) {
+      replica.users_job_ended(result, now);
+    };
+    store_.run(kept.replica.pool().name, *step.users, input_for<Result<void>>(kept, input));
   }
   if (step.pool) {
-    const auto input = [](Keeper& keeper, Ns now, const Result<PoolContents>& now_there) {
-      keeper.pool_job_ended(now_there, now);
+    const auto input = [](Replica& replica, Ns now, const Result<PoolContents>& now_there) {
+      replica.pool_job_ended(now_there, now);
     };
     store_.run(std::move(*step.pool), input_for<Result<PoolContents>>(kept, input));
   }
   for (auto& call : step.greetings) {
-    const auto input = [ticket = call.ticket](Keeper& keeper, Ns now, const Result<VolumeGreetingReply>& reply) {
-      keeper.answered(ticket, reply, now);
+    const auto input = [ticket = call.ticket](Replica& replica, Ns now, const Result<VolumeGreetingReply>& reply) {
+      replica.answered(ticket, reply, now);
     };
     store_.greet(std::move(call.peer), std::move(call.what), step.timeout_ns,
                  input_for<Result<VolumeGreetingReply>>(kept, input));
   }
   for (auto& probe : step.probes) {
-    const auto input = [ticket = probe.first](Keeper& keeper, Ns now, MachineAnswer answer) {
-      keeper.probed(ticket, answer, now);
+    const auto input = [ticket = probe.first](Replica& replica, Ns now, MachineAnswer answer) {
+      replica.probed(ticket, answer, now);
     };
     store_.probe(std::move(probe.second), step.timeout_ns, input_for<MachineAnswer>(kept, input));
   }
   for (auto& call : step.sends) {
-    const auto on_bytes = [ticket = call.ticket](Keeper& keeper, Ns, std::uint64_t bytes, std::uint64_t total_bytes) {
-      keeper.sending(ticket, bytes, total_bytes);
+    const auto on_bytes = [ticket = call.ticket](Replica& replica, Ns, std::uint64_t bytes, std::uint64_t total_bytes) {
+      replica.sending(ticket, bytes, total_bytes);
     };
-    const auto input = [ticket = call.ticket](Keeper& keeper, Ns now, const Result<void>& result) {
-      keeper.sent(ticket, result, now);
+    const auto input = [ticket = call.ticket](Replica& replica, Ns now, const Result<void>& result) {
+      replica.sent(ticket, result, now);
     };
     store_.send(std::move(call.peer), std::move(call.what), input_for<std::uint64_t, std::uint64_t>(kept, on_bytes),
                 input_for<Result<void>>(kept, input));
@@ -277,8 +279,8 @@ void NodeVolumes::run_jobs(const Kept& kept, plan::KeeperStep& step) {
 }
 
 void NodeVolumes::log_changes(Kept& kept, const VolumeReport& report) {
-  const std::string& name = kept.keeper.pool().name;
-  if (kept.was_frozen != kept.keeper.is_frozen()) {
+  const std::string& name = kept.replica.pool().name;
+  if (kept.was_frozen != kept.replica.is_frozen()) {
     kept.was_frozen = !kept.was_frozen;
     if (kept.was_frozen)
       spdlog::warn("volumes: freezing containers, because another node may take the volume over volume={}", name);
@@ -287,9 +289,9 @@ void NodeVolumes::log_changes(Kept& kept, const VolumeReport& report) {
   }
   if (!report.error().empty() && report.error() != kept.report.error())
     spdlog::warn("volumes: a volume needs attention volume={} reason={:?}", name, report.error());
-  if (has_orders_ && kept.keeper.is_orphan() && !std::exchange(kept.was_called_orphan, true))
+  if (has_orders_ && kept.replica.is_orphan() && !std::exchange(kept.was_called_orphan, true))
     spdlog::warn("volumes: the cluster has no use for a pool on this node; it is kept volume={} id={}", name,
-                 kept.keeper.pool().id);
+                 kept.replica.pool().id);
 }
 
 // ---- plain volumes and backups -------------------------------------------------------------------------------------
@@ -311,7 +313,7 @@ void NodeVolumes::set_moves(const VolumeOrders& orders) {
 // A move stays in moves_ while it has a job.
 void NodeVolumes::step_move(std::uint64_t index) {
   Moved& moved = moves_.at(index);
-  plan::KeeperTime now = time();
+  plan::ReplicaTime now = time();
   if (std::optional<LocalMoveJob> job = moved.mover.step(now)) {
     const auto on_bytes = [this, post = thread_.post, index](std::uint64_t bytes, std::uint64_t total_bytes) {
       post([this, index, bytes, total_bytes] {
@@ -336,7 +338,7 @@ void NodeVolumes::step_move(std::uint64_t index) {
     thread_.after(now.next_ns - now.now_ns, [this, index, at_ns = now.next_ns] {
       const auto found = moves_.find(index);
       if (found == moves_.end() || found->second.timer_ns != at_ns) return;
-      found->second.timer_ns = plan::kKeeperNever;
+      found->second.timer_ns = plan::kReplicaNever;
       step_move(index);
     });
   }

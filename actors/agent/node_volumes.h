@@ -9,8 +9,8 @@
 #include <set>
 #include <string>
 
-#include "actors/plan/volume/keeper.h"
-#include "actors/plan/volume/keeper_local_move.h"
+#include "actors/plan/volume/replica.h"
+#include "actors/plan/volume/replica_local_move.h"
 #include "actors/ports/session_wire.h"
 #include "actors/ports/volume_store.h"
 #include "events/base/clock.h"
@@ -40,19 +40,19 @@ class NodeVolumes {
   // Returns true if it has answered, which it must do when `is_late`.
   struct Request {
     std::int64_t until_ns = 0;
-    std::function<bool(plan::VolumeKeeper&, plan::KeeperTime&, bool is_late)> answers;
+    std::function<bool(plan::VolumeReplica&, plan::ReplicaTime&, bool is_late)> answers;
   };
   struct Kept {
-    plan::VolumeKeeper keeper;
-    std::uint64_t serial = 0;  // results for an earlier keeper of the volume are ignored
-    std::int64_t timer_ns = plan::kKeeperNever;
+    plan::VolumeReplica replica;
+    std::uint64_t serial = 0;  // results for an earlier replica of the volume are ignored
+    std::int64_t timer_ns = plan::kReplicaNever;
     std::list<Request> requests = {};
     VolumeReport report = {};
     bool was_frozen = false, was_called_orphan = false;
   };
   struct Moved {
     plan::LocalMover mover;
-    std::int64_t timer_ns = plan::kKeeperNever;
+    std::int64_t timer_ns = plan::kReplicaNever;
   };
   struct BackupJob {
     std::uint64_t serial = 0;
@@ -60,13 +60,13 @@ class NodeVolumes {
     std::optional<BackupReport> report = {};  // when it has ended
   };
 
-  plan::KeeperTime time() const { return {thread_.now_ns(), clock_.now().ns}; }
+  plan::ReplicaTime time() const { return {thread_.now_ns(), clock_.now().ns}; }
   Kept& kept_for(const PoolName& pool);
   Kept* named(const std::string& name);
   template <class... Values, class Input>
   std::function<void(Values...)> input_for(const Kept& kept, Input input);
   void step(Kept& kept);
-  void run_jobs(const Kept& kept, plan::KeeperStep& step);
+  void run_jobs(const Kept& kept, plan::ReplicaStep& step);
   void log_changes(Kept& kept, const VolumeReport& report);
   void await_last_changes(std::function<void()> done);
   void set_moves(const VolumeOrders& orders);

@@ -1,6 +1,6 @@
 // The volumes actor: keeps this node's volumes and copies, with or without a leader in reach.
 //
-// stands for   the node's side of docs/dev/design/volumes.md: a VolumeKeeper for each volume, a LocalMover for each
+// stands for   the node's side of docs/dev/design/volumes.md: a VolumeReplica for each volume, a LocalMover for each
 //              move of a plain volume, and the jobs of backups
 // receives     VolumeSessionOpened   from the session: answered with a complete report; without a sink, it has ended
 //              VolumeOrdersTold      from the session: all orders for this node

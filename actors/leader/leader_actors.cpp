@@ -87,10 +87,10 @@ CommandParts LeaderActors::command_parts() {
 
 void LeaderActors::start_services() {
   std::map<std::string, std::vector<std::pair<TaskPtr, SpecPtr>>> tasks;
-  for (const ServicePtr& service : args_.seed->services) node_audience_.service_is(*service, false);
+  for (const ServicePtr& service : args_.seed->services) node_subscribers_.service_is(*service, false);
   for (const auto& item : args_.seed->tasks) {
     tasks[item.first->service_id()].push_back(item);
-    node_audience_.task_is(*item.first, false);
+    node_subscribers_.task_is(*item.first, false);
   }
   for (const ServicePtr& service : args_.seed->services) {
     start_service(service->id(), service, std::move(tasks[service->id()]));
@@ -371,18 +371,18 @@ void LeaderActors::follow_node(const Change& change, const NodePtr& before) {
   if (before ? before->role() != node->role() || !same(before->manager(), node->manager()) : node->role() == MANAGER)
     tell_nodes();
   const NodesChanged told{admission_.nodes(), change.id, index_};
-  for (const std::string& id : node_audience_.node_changed(change.id)) caf::anon_send(service_actors_.at(id), told);
+  for (const std::string& id : node_subscribers_.node_changed(change.id)) caf::anon_send(service_actors_.at(id), told);
 }
 
 // Before a change of the service or of its tasks, after which other nodes may concern it.
 void LeaderActors::refresh_nodes(const std::string& service_id, const ServiceActor& actor) {
-  if (node_audience_.catch_up(service_id)) caf::anon_send(actor, NodesChanged{admission_.nodes(), {}, index_});
+  if (node_subscribers_.catch_up(service_id)) caf::anon_send(actor, NodesChanged{admission_.nodes(), {}, index_});
 }
 
 void LeaderActors::follow_service(const Change& change) {
   if (change.removed) images_->service_gone(change.id);
   const StateChanged<Service> told{std::get<ServicePtr>(change.state), change.removed, index_};
-  node_audience_.service_is(*told.state, change.removed);
+  node_subscribers_.service_is(*told.state, change.removed);
   const auto actor = service_actors_.find(change.id);
   if (actor != service_actors_.end()) {
     refresh_nodes(change.id, actor->second);
@@ -395,7 +395,7 @@ void LeaderActors::follow_service(const Change& change) {
 void LeaderActors::follow_task(const FoldedChange& folded) {
   const TaskPtr& task = std::get<TaskPtr>(folded.change.state);
   const TaskChanged told{task, folded.spec, folded.change.removed};
-  node_audience_.task_changed(*task, told.removed);
+  node_subscribers_.task_changed(*task, told.removed);
   if (const auto service = service_actors_.find(task->service_id()); service != service_actors_.end()) {
     refresh_nodes(service->first, service->second);
     caf::anon_send(service->second, told);

@@ -20,7 +20,7 @@
 #include "actors/leader/term_actors.h"
 #include "actors/plan/node/open_sessions.h"
 #include "actors/plan/node/root_change.h"
-#include "actors/plan/service/node_audience.h"
+#include "actors/plan/service/node_subscribers.h"
 #include "events/base/indexed_id_map.h"
 
 namespace caf {
@@ -99,7 +99,7 @@ class LeaderActors {
   Admission admission_;
   std::optional<TermActors> term_actors_;  // once the log has the ValuePolicy for their proposals
   plan::RootChange root_change_;
-  plan::NodeAudience node_audience_;
+  plan::NodeSubscribers node_subscribers_;
   plan::OpenSessions sessions_;
   std::function<void(std::function<void(const View&)>)> read_;  // the seed's
   std::shared_ptr<const SwarmFacts> facts_;                     // as the nodes were told

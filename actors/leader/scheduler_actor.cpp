@@ -10,7 +10,7 @@
 #include "actors/base/crash_loudly.h"
 #include "actors/base/each_record.h"
 #include "actors/base/origin.h"
-#include "actors/leader/volume_coordinator.h"
+#include "actors/leader/volume_plan_runner.h"
 #include "actors/plan/network/attachments.h"
 #include "actors/plan/placement/place.h"
 #include "actors/plan/placement/place_with_volumes.h"
@@ -36,8 +36,8 @@ struct SchedulerState {
   static inline const char* name = "scheduler";
   SchedulerArgs args;
   plan::Placer placer;
-  plan::VolumeLedger volumes{[this](std::string_view id) { return placer.node(id); }};
-  std::optional<VolumeCoordinator> copied_volumes;
+  plan::VolumeHomes volumes{[this](std::string_view id) { return placer.node(id); }};
+  std::optional<VolumePlanRunner> copied_volumes;
   plan::WaitCauses causes;
   IdMap<NodePtr> nodes;
   std::string cluster_id;
@@ -84,7 +84,7 @@ void queue_order(SchedulerSelf self) {
 void log_homes(SchedulerSelf self) {
   SchedulerState& state = self->state;
   if (!state.volumes.has_changes() || std::exchange(state.logs_homes, true)) return;
-  plan::VolumeLedger::Changes changes = state.volumes.changes();
+  plan::VolumeHomes::Changes changes = state.volumes.changes();
   const std::uint64_t cause = changes.seen.empty() ? 0 : changes.seen.front().index();
   auto decide = [changes = std::move(changes)](const Cluster& cluster, const DecideContext&) -> Result<Decision> {
     return volume_homes::record(cluster, changes.seen, changes.forget);
@@ -170,7 +170,7 @@ void on_node(SchedulerSelf self, const std::string& id, const NodePtr& node) {  
     state.nodes.erase(id);
   }
   state.volumes.node_is(id, state.placer.node(id));
-  state.copied_volumes->director().node_is(id);
+  state.copied_volumes->planner().node_is(id);
   queue_again(self);
 }
 
@@ -247,7 +247,7 @@ bool place_as_directed(SchedulerState& state, const plan::WaitingTask& waiting, 
     out.held_back.push_back({id, "a drill runs no cron job"});
     return true;
   }
-  const plan::VolumeVerdict verdict = state.copied_volumes->director().verdict(waiting, now.ns);
+  const plan::VolumeVerdict verdict = state.copied_volumes->planner().verdict(waiting, now.ns);
   if (verdict.is_outdated) state.copied_volumes->stop({waiting.task, verdict.grounds});
   if (verdict.grounds.kind != Cause::UNKNOWN) state.causes.released(id, verdict.grounds);
   if (!verdict.reason.empty()) out.held_back.push_back({id, verdict.reason, verdict.code});
@@ -331,13 +331,13 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
   SchedulerState& state = self->state;
   state.args = args;
   state.copied_volumes.emplace(
-      VolumeCoordinatorParts{
+      VolumePlanRunnerParts{
           args.node_id, args.world, SchedulerActor{self}, args.leadership, args.seed->read,
           [self](std::chrono::nanoseconds delay, VolumeStep step) { self->delayed_send(self, delay, std::move(step)); },
           [self] { queue_again(self); }},
       state.placer, state.volumes);
-  plan::VolumeDirector& director = state.copied_volumes->director();
-  director.set_restored_at(args.restored_at);
+  plan::VolumePlanner& planner = state.copied_volumes->planner();
+  planner.set_restored_at(args.restored_at);
   on_cluster(self, args.seed->cluster);
   for (const Object& object : args.seed->objects)
     if (const auto volume = object.as<ClusterVolume>()) state.copied_volumes->set_volume(volume, false);
@@ -345,7 +345,7 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
     state.nodes[node->id()] = node;
     state.placer.upsert_node(node);
     state.volumes.node_is(node->id(), node.get());
-    director.node_is(node->id());
+    planner.node_is(node->id());
   }
   for (const ServicePtr& service : args.seed->services) {
     state.volumes.service_is(service, false);
@@ -354,7 +354,7 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
   for (const auto& [task, spec] : args.seed->tasks) {
     state.volumes.task_is(task, spec, false, true);
     on_task(self, {task, spec, false});
-    director.task_of_earlier_term_is(task, spec);
+    planner.task_of_earlier_term_is(task, spec);
   }
   state.volumes.seeded();
   log_homes(self);
@@ -365,16 +365,16 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
 
 // Passes a message to the part that directs volumes, and tries the waiting tasks again if it concerns any volume.
 template <class Tell>
-void tell_director(SchedulerSelf self, const Tell& tell) {
-  VolumeCoordinator& volumes = *self->state.copied_volumes;
-  tell(volumes.director());
-  if (volumes.director().has_work()) queue_again(self);
+void tell_planner(SchedulerSelf self, const Tell& tell) {
+  VolumePlanRunner& volumes = *self->state.copied_volumes;
+  tell(volumes.planner());
+  if (volumes.planner().has_work()) queue_again(self);
   volumes.go_on();
 }
 
 void follow_task_to_place(SchedulerSelf self, const TaskChanged& changed) {
   self->state.volumes.task_is(changed.task, changed.spec, changed.removed);
-  self->state.copied_volumes->director().task_is(changed.task, changed.spec, changed.removed);
+  self->state.copied_volumes->planner().task_is(changed.task, changed.spec, changed.removed);
   self->state.copied_volumes->go_on();
   log_homes(self);
   if (changed.removed || !has_begun(*changed.task)) return on_task(self, changed);
@@ -382,7 +382,7 @@ void follow_task_to_place(SchedulerSelf self, const TaskChanged& changed) {
 }
 
 void follow_service_to_place(SchedulerSelf self, const ServicePtr& service, bool removed) {
-  tell_director(self, [&](auto&) { self->state.copied_volumes->set_service(service, removed); });
+  tell_planner(self, [&](auto&) { self->state.copied_volumes->set_service(service, removed); });
   queue_order(self);  // others may wait for its update, or for its removal
   if (!self->state.volumes.service_is(service, removed)) return;
   log_homes(self);
@@ -402,7 +402,7 @@ void follow_for_placement(SchedulerSelf self, const FoldedChange& folded) {
     on_cluster(self, *cluster);
     self->state.copied_volumes->go_on();
   } else if (const auto* volume = std::get_if<StatePtr<ClusterVolume>>(&change.state)) {
-    tell_director(self, [&](auto&) { self->state.copied_volumes->set_volume(*volume, change.removed); });
+    tell_planner(self, [&](auto&) { self->state.copied_volumes->set_volume(*volume, change.removed); });
     log_homes(self);
   }
 }
@@ -412,7 +412,7 @@ void take_volume_command(SchedulerState& state, const Submit& submit) {
   submit.reply(refused(submit.command->id(), {Errc::not_found, "the swarm is not initialized yet"}));
 }
 
-// A pool that the log does not know delays the creation of a volume, but is no work for the director.
+// A pool that the log does not know delays the creation of a volume, but is no work for the planner.
 void on_volumes_reported(SchedulerSelf self, const VolumesReported& said) {
   SchedulerState& state = self->state;
   if (said.reports->has_holdings()) {
@@ -422,17 +422,17 @@ void on_volumes_reported(SchedulerSelf self, const VolumesReported& said) {
     log_homes(self);
   }
   const auto is_unknown = [&](const VolumeReport& report) {
-    return state.copied_volumes->director().facts().volume(report.name()) == nullptr;
+    return state.copied_volumes->planner().facts().volume(report.name()) == nullptr;
   };
   if (std::ranges::any_of(said.reports->volumes(), is_unknown)) queue_again(self);
   const std::int64_t now_ns = state.args.world->clock->now().ns;
-  tell_director(self, [&](plan::VolumeDirector& it) { it.reported(said.node_id, *said.reports, now_ns); });
+  tell_planner(self, [&](plan::VolumePlanner& it) { it.reported(said.node_id, *said.reports, now_ns); });
 }
 
 void on_session_begun(SchedulerSelf self, const NodeKeepsVolumes& node) {
   self->state.sessions[node.node_id] = self->state.args.world->clock->now().ns;
   queue_order(self);
-  tell_director(self, [&](plan::VolumeDirector&) { self->state.copied_volumes->hear(node); });
+  tell_planner(self, [&](plan::VolumePlanner&) { self->state.copied_volumes->hear(node); });
 }
 
 SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs& args) {

@@ -8,7 +8,7 @@
 //              LookAtStartOrder, StartOrderSeen   from itself and the View, while first tasks wait for other services
 //              HomesLogged      the outcome of its proposal of volumes' homes
 //              NodeKeepsVolumes, VolumesReported, Submit, VolumeStep
-//                               for its part that directs volumes (volume_coordinator.h)
+//                               for its part that directs volumes (volume_plan_runner.h)
 // sends        AskTask{assign} and AskTask{hold_back} to leadership; AssignOnNetworks to the networks actor;
 //              AskAggregate with the homes of volumes, for the cluster's actor
 // supervised   by leadership, which ends it with the term; rebuilt from the seed

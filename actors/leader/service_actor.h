@@ -4,7 +4,7 @@
 // receives     Ask<Service>          decisions about the service itself (update, removal, progress, new tasks)
 //              StateChanged<Service> the service after a record; removed: its tasks must go
 //              TaskChanged           one of its tasks after a record
-//              NodesChanged          the node table; without an id if the changes did not concern it (node_audience.h)
+//              NodesChanged          the node table; without an id if no change concerned it (node_subscribers.h)
 //              AskTask               something for one of its tasks: wakes that task's actor
 //              ReconcileNow          from the turn actor, or a timer: plan for all changes so far
 //              Passivated                 a task's actor has nothing left to do

@@ -9,7 +9,7 @@ namespace {
 
 constexpr const char* kSimulatedRound = "rehearsed";  // the name of each snapshot that the log does not know
 
-struct SimulatedKeeper {
+struct SimulatedReplica {
   const std::string& node_id;
   const std::set<std::string>& present;
   std::int64_t now_ns;
@@ -102,10 +102,10 @@ struct SimulatedKeeper {
 
 VolumeReports simulated_volume_reports(const VolumeOrders& orders, const std::string& node_id,
                                        const std::set<std::string>& present, std::int64_t now_ns) {
-  const SimulatedKeeper keeper{node_id, present, now_ns};
+  const SimulatedReplica replica{node_id, present, now_ns};
   VolumeReports reports;
-  for (const VolumeOrder& order : orders.volumes()) *reports.add_volumes() = keeper.report_of_pool(order);
-  for (const LocalMoveOrder& order : orders.local_moves()) *reports.add_local_moves() = keeper.report_of_folder(order);
+  for (const VolumeOrder& order : orders.volumes()) *reports.add_volumes() = replica.report_of_pool(order);
+  for (const LocalMoveOrder& order : orders.local_moves()) *reports.add_local_moves() = replica.report_of_folder(order);
   return reports;
 }
 

@@ -36,7 +36,7 @@ Result<void> check_never_managed(const std::string& swarm_dir) {
 }
 
 // Empty: the swarm has no autolock.
-std::string present_unlock_key(const AgentHalf& agent) {
+std::string present_unlock_key(const AgentServices& agent) {
   const std::shared_ptr<Gateway> gateway = agent.gateway();
   ClusterPtr cluster;
   if (gateway) gateway->read([&cluster](const View& view) { cluster = view.cluster(); });
@@ -282,7 +282,7 @@ Result<void> EffectRunner::start_agent(const NodeFile& file, plan::EffectResult&
     parts_.executor.cancel_prepares();
     if (Result<void> recovered = store_in(found_, parts_.executor.recover()); !recovered) return recovered;
   }
-  if (Result<void> opened = store_in(agent_, AgentHalf::open(parts_, role_, kept_key_)); !opened) return opened;
+  if (Result<void> opened = store_in(agent_, AgentServices::open(parts_, role_, kept_key_)); !opened) return opened;
   agent_->start(file, *std::exchange(found_, std::nullopt), [this](const std::string& to) { return back_up({to}); });
   running_.set({agent_, nullptr, nullptr});
   result.certificate = certified(agent_->credentials()->self);
@@ -313,7 +313,7 @@ void EffectRunner::remove_tasks() {
 Result<void> EffectRunner::change_manager(const plan::RoleEffect& effect, plan::EffectResult& result) {
   switch (effect.kind) {
     case Kind::open_log:
-      manager_ = std::make_unique<ManagerHalf>(parts_, role_, *agent_);
+      manager_ = std::make_unique<ManagerServices>(parts_, role_, *agent_);
       return store_in(result.log, manager_->open_log(effect.file, effect.certificate));
     case Kind::listen:
       return manager_->listen(effect.file);

@@ -9,8 +9,8 @@
 #include <vector>
 
 #include "events/proto/commands.pb.h"
-#include "runtime/swarm/agent_half.h"
-#include "runtime/swarm/manager_half.h"
+#include "runtime/swarm/agent_services.h"
+#include "runtime/swarm/manager_services.h"
 #include "runtime/swarm/swarm_bootstrap.h"
 #include "runtime/system/published.h"
 
@@ -32,7 +32,7 @@ class EffectRunner {
  public:
   // What runs; each may be null.
   struct Running {
-    std::shared_ptr<AgentHalf> agent;
+    std::shared_ptr<AgentServices> agent;
     std::shared_ptr<JournaledLog> log;
     std::shared_ptr<LogHeads> heads;
     std::shared_ptr<const KeyLock> lock = {};  // with `log`
@@ -73,8 +73,8 @@ class EffectRunner {
   Enrollment enrollment_;
   std::optional<std::vector<FoundContainer>> found_;  // nullopt: an agent has run since, so the executor must be asked
   std::shared_ptr<KeyLock> kept_key_;                 // for the next start; kept until a member has started
-  std::shared_ptr<AgentHalf> agent_;
-  std::unique_ptr<ManagerHalf> manager_;
+  std::shared_ptr<AgentServices> agent_;
+  std::unique_ptr<ManagerServices> manager_;
   Published<Running> running_{Running{}};
 };
 

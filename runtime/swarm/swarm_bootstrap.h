@@ -1,5 +1,5 @@
 // Swarm bootstrap: how this machine gets a place in a swarm: it founds one, or joins one by a token. Both write the
-// folder that AgentHalf opens (node.json and certificates); they start nothing. What the folder held before is
+// folder that AgentServices opens (node.json and certificates); they start nothing. What the folder held before is
 // gone.
 //
 // Threads: one at a time. Errors: Docker's texts; after one the folder means nothing.

@@ -60,7 +60,7 @@ SwarmNode::SwarmNode(SwarmParts parts, std::vector<FoundContainer> found)
       [this](const std::string& reference, const std::stop_token& stop) { return fetch_image(reference, stop); });
   parts_.executor.set_image_source(
       [this](const std::string& reference, const ImageExchange::Pull& pull, const std::stop_token& stop) {
-        const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
+        const std::shared_ptr<AgentServices> agent = effects_->running()->agent;
         return agent ? agent->image_exchange().get(reference, pull, stop) : pull();
       });
 }
@@ -80,7 +80,7 @@ SwarmNode::~SwarmNode() {
 
 // The wait has a fixed length, because the leader may be lost, or shut down at the same time.
 std::shared_ptr<const Credentials> SwarmNode::announce_shutdown() {
-  const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
+  const std::shared_ptr<AgentServices> agent = effects_->running()->agent;
   if (!agent) return nullptr;
   agent->announce_shutdown();
   role_.status().wait_until([](const plan::RoleStatus& now) { return !now.member || now.member->removed; },
@@ -197,7 +197,7 @@ bool SwarmNode::wait_addressed(std::chrono::seconds at_most) const {
 
 std::shared_ptr<Gateway> SwarmNode::gateway() const {
   if (!role_.status().get()->serves) return nullptr;
-  const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
+  const std::shared_ptr<AgentServices> agent = effects_->running()->agent;
   return agent ? agent->gateway() : nullptr;
 }
 
@@ -206,7 +206,7 @@ std::shared_ptr<LogAudit> SwarmNode::audit() const {
 }
 
 Result<void> SwarmNode::fetch_image(const std::string& reference, const std::stop_token& stop) const {
-  const std::shared_ptr<AgentHalf> agent = effects_->running()->agent;
+  const std::shared_ptr<AgentServices> agent = effects_->running()->agent;
   if (!agent) return Refusal{Errc::not_found, "this node is not part of a swarm"};
   return agent->shared_images()->fetch(role_.status().get()->file.managers, *agent->credentials(), reference, stop);
 }

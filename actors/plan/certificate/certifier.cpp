@@ -12,7 +12,7 @@ namespace {
 constexpr std::int64_t kSiteRootMargin_ns = 100 * 24 * kAcmeHour_ns;  // more than the lifetime of what it signs
 constexpr std::int64_t kSecretRecheck_ns = 10 * kAcmeMinute_ns;       // its certificate may become valid
 
-google::protobuf::RepeatedPtrField<Label> labels_for(const HostWish& wish) {
+google::protobuf::RepeatedPtrField<Label> labels_for(const WantedHost& wish) {
   google::protobuf::RepeatedPtrField<Label> labels;
   if (wish.stack.empty()) return labels;
   Label& label = *labels.Add();
@@ -114,7 +114,7 @@ Result<Decision> Certifier::decide(const Command& command, WallTime now) {
 Event& Certifier::add_event(const std::string& id) { return step_.decision.events.emplace_back(event_for(id)); }
 
 void Certifier::look_at(const std::string& host) {
-  const HostWish wish = facts_.wish(host);
+  const WantedHost wish = facts_.wish(host);
   SiteCertificatePtr state = facts_.certificate(host);
   if (wish.services.empty()) return state ? look_at_unused(*state) : void(windows_.erase(host));
   const bool is_new = !state;
@@ -174,7 +174,7 @@ void Certifier::look_at_unused(const SiteCertificate& state) {
   for (Event& event : removal->events) step_.decision.events.push_back(std::move(event));
 }
 
-void Certifier::note_use(const SiteCertificate& state, const HostWish& wish) {
+void Certifier::note_use(const SiteCertificate& state, const WantedHost& wish) {
   const auto labels = labels_for(wish);
   if (std::ranges::equal(state.services(), wish.services) && same_list(state.spec().labels(), labels)) return;
   CertificateUseChanged& changed = *add_event(state.id()).mutable_certificate_use_changed();
@@ -183,7 +183,7 @@ void Certifier::note_use(const SiteCertificate& state, const HostWish& wish) {
 }
 
 // False: no secret is named, or its certificate is in force already.
-Result<bool> Certifier::install_secret(const SiteCertificate& state, const HostWish& wish) {
+Result<bool> Certifier::install_secret(const SiteCertificate& state, const WantedHost& wish) {
   if (wish.secret_name.empty()) return false;
   const std::string subject = "the secret " + wish.secret_name;
   if (!wish.secret) return invalid(subject + " does not exist; create it with the private key and the chain in PEM");
@@ -200,7 +200,7 @@ Result<bool> Certifier::install_secret(const SiteCertificate& state, const HostW
   return true;
 }
 
-bool Certifier::lacks_issuer(const std::string& host, const HostWish& wish) const {
+bool Certifier::lacks_issuer(const std::string& host, const WantedHost& wish) const {
   if (!wish.secret) return false;
   const Result<Payload> payload = parts_.read(wish.secret->spec().payload());
   const Result<SitePem> pem = payload ? parts_.crypto.read(payload->data(), host, now_) : payload.refusal();
@@ -208,7 +208,7 @@ bool Certifier::lacks_issuer(const std::string& host, const HostWish& wish) cons
 }
 
 // A certificate that browsers trust is not given up while it is valid and a successor is expected.
-bool Certifier::needs_own(const SiteCertificate& state, const HostWish& wish) const {
+bool Certifier::needs_own(const SiteCertificate& state, const WantedHost& wish) const {
   if (state.pem_payload().empty()) return true;
   const CertificateFacts& facts = state.facts();
   const bool has_expired = facts.not_after_ns() <= now_.ns;

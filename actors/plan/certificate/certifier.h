@@ -61,10 +61,10 @@ class Certifier {
   void wake_at(const std::string& host, std::int64_t at_ns);
   void look_at(const std::string& host);
   void look_at_unused(const SiteCertificate& state);
-  void note_use(const SiteCertificate& state, const HostWish& wish);
-  Result<bool> install_secret(const SiteCertificate& state, const HostWish& wish);
-  bool lacks_issuer(const std::string& host, const HostWish& wish) const;
-  bool needs_own(const SiteCertificate& state, const HostWish& wish) const;
+  void note_use(const SiteCertificate& state, const WantedHost& wish);
+  Result<bool> install_secret(const SiteCertificate& state, const WantedHost& wish);
+  bool lacks_issuer(const std::string& host, const WantedHost& wish) const;
+  bool needs_own(const SiteCertificate& state, const WantedHost& wish) const;
   Result<void> install_own(const SiteCertificate& state);
   Result<void> load_root();
   void install(const SiteCertificate& state, SitePem pem);

@@ -93,8 +93,8 @@ void SiteFacts::follow_certificate(const SiteCertificatePtr& certificate, bool r
   changed_.insert(host);
 }
 
-HostWish SiteFacts::wish(const std::string& host) const {
-  HostWish wish;
+WantedHost SiteFacts::wish(const std::string& host) const {
+  WantedHost wish;
   const auto found = uses_.find(host);
   if (found == uses_.end()) return wish;
   std::vector<const Use*> uses;

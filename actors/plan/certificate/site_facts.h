@@ -16,7 +16,7 @@ namespace skein::plan {
 using SiteCertificatePtr = StatePtr<SiteCertificate>;
 
 // What the routes of one host ask for.
-struct HostWish {
+struct WantedHost {
   std::vector<std::string> services;  // names, sorted; none: no route needs a certificate for it
   std::string stack;                  // of the oldest of them
   std::string secret_name;            // as the oldest route that names one has it; empty: none does
@@ -30,7 +30,7 @@ class SiteFacts {
   std::set<std::string> take_changed_hosts();
 
   const Cluster& cluster() const { return *cluster_; }  // without an id until it is founded
-  HostWish wish(const std::string& host) const;
+  WantedHost wish(const std::string& host) const;
   SiteCertificatePtr certificate(const std::string& host) const;  // null: none; likewise below
   SiteCertificatePtr certificate_with_id(const std::string& id) const;
   FilePtr secret(const std::string& name) const;

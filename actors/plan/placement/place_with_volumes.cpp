@@ -41,7 +41,7 @@ std::optional<Obstacle> obstacle_of_status(const Node* node, const VolumeHome& h
 
 class VolumePlacement {
  public:
-  VolumePlacement(const WaitingTask& waiting, VolumeLedger& volumes, Placer& placer, Placements& out)
+  VolumePlacement(const WaitingTask& waiting, VolumeHomes& volumes, Placer& placer, Placements& out)
       : waiting_{waiting}, volumes_{volumes}, placer_{placer}, out_{out} {
     followed_ = volumes.followed_by(*waiting.task, *waiting.spec, [&](const Node& node) {
       return Constraints{waiting.spec->spec().task().placement()}.satisfied_by(node);
@@ -76,8 +76,8 @@ class VolumePlacement {
     if (place_where_all_are_mounted()) return true;
     const Task* previous = nullptr;
     bool others_wait = false;
-    for (const VolumeLedger::Followed& followed : followed_) {
-      for (const VolumeLedger::Use& use : volumes_.uses_of(followed.volume.name)) {
+    for (const VolumeHomes::Followed& followed : followed_) {
+      for (const VolumeHomes::Use& use : volumes_.uses_of(followed.volume.name)) {
         const Task& other = *use.task;
         if (other.service_id() == waiting_.task->service_id()) {
           if (other.running_since_ns() > (previous == nullptr ? 0 : previous->running_since_ns())) previous = &other;
@@ -119,7 +119,7 @@ class VolumePlacement {
     const std::optional<Filter> failure = placer_.first_failure(*waiting_.spec, node->id());
     const bool lacks_room = failure && Filters{*waiting_.spec}.suits(*node);
     const bool writes_at_once = volume.writable && waiting_.task->desired() >= TASK_RUNNING;
-    for (const VolumeLedger::Use& use : volumes_.uses_of(volume.name)) {
+    for (const VolumeHomes::Use& use : volumes_.uses_of(volume.name)) {
       if (use.task->node_id() != node->id() || ended(*use.task)) continue;
       const bool is_previous = use.is_stopping || use.task->service_id() == waiting_.task->service_id();
       if ((lacks_room && is_previous) || (writes_at_once && use.is_stopping))
@@ -152,15 +152,15 @@ class VolumePlacement {
   }
 
   const WaitingTask& waiting_;
-  VolumeLedger& volumes_;
+  VolumeHomes& volumes_;
   Placer& placer_;
   Placements& out_;
-  std::vector<VolumeLedger::Followed> followed_;
+  std::vector<VolumeHomes::Followed> followed_;
 };
 
 }  // namespace
 
-bool place_with_volumes(const WaitingTask& waiting, VolumeLedger& volumes, Placer& placer, WallTime now,
+bool place_with_volumes(const WaitingTask& waiting, VolumeHomes& volumes, Placer& placer, WallTime now,
                         Placements& out) {
   return !placer.has_placed(waiting.task->id()) && VolumePlacement{waiting, volumes, placer, out}.place(now);
 }

@@ -9,12 +9,12 @@
 // or where the previous task ran, if such a node can take the task. Pure.
 #pragma once
 #include "actors/plan/placement/place.h"
-#include "actors/plan/placement/volume_ledger.h"
+#include "actors/plan/placement/volume_homes.h"
 
 namespace skein::plan {
 
 // Adds the task to `out`, as placed or held back. False: it may go to any node, and nothing was added.
-bool place_with_volumes(const WaitingTask& waiting, VolumeLedger& volumes, Placer& placer, WallTime now,
+bool place_with_volumes(const WaitingTask& waiting, VolumeHomes& volumes, Placer& placer, WallTime now,
                         Placements& out);
 
 }  // namespace skein::plan

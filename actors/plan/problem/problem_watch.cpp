@@ -8,7 +8,7 @@
 namespace skein::plan {
 namespace {
 
-// Leaves the 10 s for which ProblemBook must know a problem, so that it can be logged 30 s after it began.
+// Leaves the 10 s for which OpenProblems must know a problem, so that it can be logged 30 s after it began.
 constexpr std::int64_t kLookDelay_ns = 20 * kSecondNs;
 
 }  // namespace

@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "actors/plan/problem/object_problems.h"
-#include "actors/plan/problem/problem_book.h"
+#include "actors/plan/problem/open_problems.h"
 #include "actors/plan/problem/service_problems.h"
 #include "events/base/id_map.h"
 #include "events/base/indexed_id_map.h"
@@ -49,7 +49,7 @@ class ProblemWatch {
   void judge(const std::vector<MarkedService>& read, std::int64_t now_ns);
   void set_surveyed(std::vector<Problem> found, std::int64_t now_ns) { book_.set({}, std::move(found), now_ns); }
 
-  const ProblemBook& book() const { return book_; }
+  const OpenProblems& book() const { return book_; }
   // A stale copy is safe for read_services(): when a node goes down or returns, all services are marked again.
   const IdSet& down_nodes() const { return down_nodes_; }
 
@@ -75,7 +75,7 @@ class ProblemWatch {
   void check_progress_at(const std::string& id, WatchedService& service, std::int64_t at_ns);
   void look_again_at(const std::string& id, WatchedService& service, std::int64_t at_ns);
 
-  ProblemBook book_;
+  OpenProblems book_;
   IndexedIdMap<NodeAndReport> nodes_;
   IdSet down_nodes_;  // searched for each task, and usually empty
   IndexedIdMap<WatchedService> services_;

@@ -154,7 +154,7 @@ void Reconciler::withdraw_needless_attempt(Slot& slot) {
 
 // The successor may have to wait for the node that is down. If that node was only cut off, the task still runs there
 // when it returns, or has completed its job, so it is not stopped unless the successor has found another node. On a
-// drained node it runs while its volumes are copied; the director of volumes stops it (actors/plan/volume/director.h).
+// drained node it runs while its volumes are copied; the planner of volumes stops it (actors/plan/volume/planner.h).
 bool Reconciler::may_come_back(const Slot& slot, const TaskWithSpec& entry) const {
   const Task& task = *entry.task;
   const Node* node = find_node_(task.node_id());

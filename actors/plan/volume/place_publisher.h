@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "actors/plan/volume/director_facts.h"
+#include "actors/plan/volume/planner_facts.h"
 #include "events/domain/volume_homes.h"
 
 namespace skein::plan {
@@ -18,7 +18,7 @@ class VolumePlacePublisher {
  public:
   explicit VolumePlacePublisher(const VolumeFacts& facts) : facts_{facts} {}
 
-  // Each after the director was told.
+  // Each after the planner was told.
   void on_cluster();
   void on_service(const ServicePtr& service, bool removed);
   void on_volume(const std::string& name) { changed_.insert({name, {}}); }

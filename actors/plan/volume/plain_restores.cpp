@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "actors/plan/service/slots.h"
-#include "actors/plan/volume/director_parts.h"
+#include "actors/plan/volume/planner_parts.h"
 #include "events/domain/backup.h"
 #include "events/domain/backup_scope.h"
 #include "events/domain/local_moves.h"
@@ -101,7 +101,7 @@ Result<Homes> homes_to_restore(const VolumeFacts& facts, const RestorePlainVolum
   return homes;
 }
 
-// One restore, in one pass of the director.
+// One restore, in one pass of the planner.
 class PlainRestoreStep {
  public:
   PlainRestoreStep(VolumeFacts& facts, const Homes& homes, std::int64_t now_ns, VolumeDecision& out)

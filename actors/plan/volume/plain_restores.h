@@ -1,11 +1,11 @@
-// What the director of volumes (director.h) decides about backups and restores of plain volumes. Pure.
+// What the planner of volumes (planner.h) decides about backups and restores of plain volumes. Pure.
 #pragma once
 #include <cstdint>
 #include <string>
 #include <vector>
 
 #include "actors/plan/volume/backup_planner.h"
-#include "actors/plan/volume/director_facts.h"
+#include "actors/plan/volume/planner_facts.h"
 
 namespace skein::plan {
 

@@ -86,7 +86,7 @@ class PlacePublisherTest : public testing::Test {
   }
 
   Placer placer_;
-  VolumeLedger ledger_{[this](std::string_view id) { return placer_.node(id); }};
+  VolumeHomes ledger_{[this](std::string_view id) { return placer_.node(id); }};
   VolumeFacts facts_{placer_, ledger_};
   VolumePlacePublisher publisher_{facts_};
   std::uint64_t version_ = 0, digest_ = 0;

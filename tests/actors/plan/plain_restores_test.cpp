@@ -91,7 +91,7 @@ class PlainRestoresTest : public testing::Test {
 
   const std::shared_ptr<Cluster> cluster_ = std::make_shared<Cluster>();
   Placer placer_;
-  VolumeLedger ledger_{[this](std::string_view id) { return placer_.node(id); }};
+  VolumeHomes ledger_{[this](std::string_view id) { return placer_.node(id); }};
   VolumeFacts facts_{placer_, ledger_};
   std::uint64_t index_ = 10;
   std::int64_t now_ns_ = kSecondNs;

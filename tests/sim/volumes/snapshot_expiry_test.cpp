@@ -1,7 +1,7 @@
 // When the leader asks for, dates and drops automatic snapshots, with the default keep=24h,7d.
 #include <gtest/gtest.h>
 
-#include "actors/plan/volume/director_parts.h"
+#include "actors/plan/volume/planner_parts.h"
 #include "events/domain/volume.h"
 
 namespace skein::plan {
@@ -43,7 +43,7 @@ struct SnapshotExpiry : testing::Test {
   }
 
   Placer placer;
-  VolumeLedger ledger{[](std::string_view) -> const Node* { return nullptr; }};
+  VolumeHomes ledger{[](std::string_view) -> const Node* { return nullptr; }};
   VolumeFacts facts{placer, ledger};
   ClusterVolume state;
 };
