@@ -93,7 +93,7 @@ class ForeignInputTest(OneNodeTest):
 
     def test_a_link_at_dev_leads_no_device_to_the_node(self):
         node = self.node
-        outside, path = node.home + "/outside", node.home + "/linked.tar"
+        outside, path = node.home + "/devices", node.home + "/linked.tar"
         os.mkdir(outside)
         with open(path, "wb") as file:
             file.write(archive({}, [("dev", outside)]))

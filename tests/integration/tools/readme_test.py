@@ -179,4 +179,5 @@ class DocumentTest(DocumentCase):
         node.docker("swarm", "init", "--advertise-addr", "127.0.0.1")
         served = re.findall(r"^# TYPE (s\w+) gauge$", node.curl("http://127.0.0.1:9323/metrics")[1], re.MULTILINE)
         always = text_of("docs/user/metrics.md").split("\n## Nodes\n")[0]
-        self.assertCountEqual(re.findall(r"^\| `(\w+)", always, re.MULTILINE), served)
+        names = " ".join(re.findall(r"^\| (`.*?) \|", always, re.MULTILINE))
+        self.assertCountEqual(re.findall(r"`(\w+)", names), served)
