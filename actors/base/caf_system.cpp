@@ -6,9 +6,9 @@
 #include <caf/scheduled_actor.hpp>
 #include <caf/scheduler/coordinator.hpp>
 #include <cstddef>
-#include <utility>
 
 #include "actors/base/run_queue.h"
+#include "actors/base/spawn_in_class.h"
 
 namespace skein {
 namespace {
@@ -17,17 +17,11 @@ constexpr std::chrono::milliseconds kStandbyPatience{2};
 
 unsigned ordinary_workers() { return std::clamp(std::thread::hardware_concurrency(), 2U, 8U); }
 
-// An actor's class is in two bits of its flags, between those that CAF uses.
-constexpr int kJobClassShift = 20, kJobClassMask = 3 << kJobClassShift;
-static_assert(caf::abstract_actor::is_shutting_down_flag < 1 << kJobClassShift &&
-              kJobClassMask < caf::abstract_channel::is_abstract_actor_flag);
-
 JobClass class_of(const caf::resumable& job) {
   if (job.subtype() != caf::resumable::scheduled_actor) return JobClass::ordinary;
-  const auto has = [&actor = static_cast<const caf::scheduled_actor&>(job)](JobClass kind) {
-    return actor.getf(std::to_underlying(kind) << kJobClassShift);
-  };
-  return has(JobClass::urgent) ? JobClass::urgent : has(JobClass::bulk) ? JobClass::bulk : JobClass::ordinary;
+  const auto& actor = static_cast<const caf::scheduled_actor&>(job);
+  if (actor.getf(flag_of(JobClass::urgent))) return JobClass::urgent;
+  return actor.getf(flag_of(JobClass::bulk)) ? JobClass::bulk : JobClass::ordinary;
 }
 
 // CAF's interface of a scheduling policy, over one RunQueue for all workers.
@@ -71,8 +65,6 @@ SystemConfig::SystemConfig() {
   // messages in its own. Otherwise its mailbox grows until heartbeats in it count as missed.
   set("scheduler.max-throughput", std::size_t{16384});
 }
-
-void set_job_class(caf::abstract_actor& self, JobClass kind) { self.setf(std::to_underlying(kind) << kJobClassShift); }
 
 void run_blocking(caf::actor_system& system, const std::function<void()>& work) {
   RunQueuePolicy::Jobs& jobs = dynamic_cast<RunQueueScheduler&>(system.scheduler()).data().jobs;

@@ -3,8 +3,8 @@
 #include <caf/local_actor.hpp>
 
 #include "actors/base/crash_loudly.h"
-#include "actors/base/job_class.h"
 #include "actors/base/origin.h"
+#include "actors/base/spawn_in_class.h"
 #include "actors/leader/node_state.h"
 #include "actors/plan/placement/evict.h"
 #include "events/domain/stamp.h"
@@ -187,7 +187,6 @@ void start(Self self, const NodeArgs& args) {
 
 FullNodeActor::behavior_type node_behavior(Self self, const NodeArgs& args) {
   crash_loudly(self);
-  set_job_class(*self, JobClass::bulk);
   start(self, args);
   return {
       [self](const Ask<Node>& ask) { self->state.writer->take(self, ask); },
@@ -233,7 +232,7 @@ FullNodeActor::behavior_type node_behavior(Self self, const NodeArgs& args) {
 }  // namespace node_actor
 
 NodeActor spawn_node(caf::local_actor& parent, NodeArgs args) {
-  return parent.spawn(node_actor::node_behavior, std::move(args));
+  return spawn_in_class(parent.system(), JobClass::bulk, node_actor::node_behavior, std::move(args));
 }
 
 }  // namespace skein

@@ -5,7 +5,7 @@
 #include <caf/typed_event_based_actor.hpp>
 
 #include "actors/base/crash_loudly.h"
-#include "actors/base/job_class.h"
+#include "actors/base/spawn_in_class.h"
 
 namespace skein {
 namespace {
@@ -16,12 +16,13 @@ struct TurnState {
 
 TurnActor::behavior_type turn_behavior(TurnActor::stateful_pointer<TurnState> self) {
   crash_loudly(self);
-  set_job_class(*self, JobClass::bulk);
   return {[self](const WantTurn& wanted) { self->send(wanted.service, ReconcileNow{0}); }};
 }
 
 }  // namespace
 
-TurnActor spawn_turns(caf::local_actor& parent) { return parent.spawn(turn_behavior); }
+TurnActor spawn_turns(caf::local_actor& parent) {
+  return spawn_in_class(parent.system(), JobClass::bulk, turn_behavior);
+}
 
 }  // namespace skein

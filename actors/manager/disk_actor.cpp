@@ -7,7 +7,7 @@
 
 #include "actors/base/caf_system.h"
 #include "actors/base/crash_loudly.h"
-#include "actors/base/job_class.h"
+#include "actors/base/spawn_in_class.h"
 
 namespace skein {
 namespace {
@@ -18,7 +18,6 @@ struct DiskActorState {
 
 DiskActor::behavior_type disk_behavior(DiskActor::stateful_pointer<DiskActorState> self) {
   crash_loudly(self);
-  set_job_class(*self, JobClass::urgent);
   return {
       [self](const DiskJob& job) {
         Result<void> outcome;
@@ -31,6 +30,6 @@ DiskActor::behavior_type disk_behavior(DiskActor::stateful_pointer<DiskActorStat
 
 }  // namespace
 
-DiskActor spawn_disk(caf::actor_system& system) { return system.spawn(disk_behavior); }
+DiskActor spawn_disk(caf::actor_system& system) { return spawn_in_class(system, JobClass::urgent, disk_behavior); }
 
 }  // namespace skein

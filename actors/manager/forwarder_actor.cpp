@@ -9,7 +9,7 @@
 
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/crash_loudly.h"
-#include "actors/base/job_class.h"
+#include "actors/base/spawn_in_class.h"
 #include "events/domain/status_query.h"
 
 namespace skein {
@@ -185,7 +185,6 @@ void look_again(ForwarderSelf self) {
 
 ForwarderActor::behavior_type forwarder(ForwarderSelf self, const ForwarderArgs& args) {
   crash_loudly(self);
-  set_job_class(*self, JobClass::urgent);
   self->state.args = args;
   return {
       [self](const Submit& submit) { take(self, submit); },
@@ -200,7 +199,7 @@ ForwarderActor::behavior_type forwarder(ForwarderSelf self, const ForwarderArgs&
 }  // namespace
 
 ForwarderActor spawn_forwarder(caf::actor_system& system, ForwarderArgs args) {
-  return system.spawn(forwarder, std::move(args));
+  return spawn_in_class(system, JobClass::urgent, forwarder, std::move(args));
 }
 
 }  // namespace skein

@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "actors/base/crash_loudly.h"
-#include "actors/base/job_class.h"
+#include "actors/base/spawn_in_class.h"
 #include "actors/manager/catch_up_host.h"
 #include "actors/manager/cluster_clock.h"
 #include "actors/manager/log_reserve.h"
@@ -453,7 +453,6 @@ void begin(LogSelf self, const LogArgs& args) {
 
 LogActor::behavior_type log(LogSelf self, const LogArgs& args) {
   crash_loudly(self);
-  set_job_class(*self, JobClass::urgent);
   begin(self, args);
   return {
       [self](const Propose& message) { on_propose(self, message); },
@@ -489,6 +488,8 @@ LogActor::behavior_type log(LogSelf self, const LogArgs& args) {
 
 }  // namespace
 
-LogActor spawn_log(caf::actor_system& system, LogArgs args) { return system.spawn(log, std::move(args)); }
+LogActor spawn_log(caf::actor_system& system, LogArgs args) {
+  return spawn_in_class(system, JobClass::urgent, log, std::move(args));
+}
 
 }  // namespace skein

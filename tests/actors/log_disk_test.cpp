@@ -7,7 +7,6 @@
 #include <atomic>
 #include <caf/actor_system.hpp>
 #include <caf/event_based_actor.hpp>
-#include <caf/stateful_actor.hpp>
 #include <functional>
 #include <future>
 #include <latch>
@@ -16,6 +15,7 @@
 #include <vector>
 
 #include "actors/base/caf_system.h"
+#include "actors/base/spawn_in_class.h"
 #include "events/store/memory_log.h"
 
 namespace skein {
@@ -48,10 +48,6 @@ class LogDiskTest : public testing::Test {
   caf::actor_system system_{config_};
 };
 
-struct NamedAsTheLog {
-  static inline const char* name = "log";
-};
-
 TEST_F(LogDiskTest, AppendsAndOtherWorkKeepTheirOrder) {
   MemoryLog log;
   std::vector<int> order, expected(1000);
@@ -65,7 +61,7 @@ TEST_F(LogDiskTest, AppendsAndOtherWorkKeepTheirOrder) {
   EXPECT_EQ(order, expected);
 }
 
-TEST_F(LogDiskTest, TheLogActorRunsWhileTheDiskHangsAndAllPlacesAreTaken) {
+TEST_F(LogDiskTest, AnUrgentActorRunsWhileTheDiskHangsAndAllPlacesAreTaken) {
   const unsigned places = std::clamp(std::thread::hardware_concurrency(), 2U, 8U);
   std::latch all_hang{places + 1}, may_end{1};
   const auto hang = [&] {
@@ -78,7 +74,7 @@ TEST_F(LogDiskTest, TheLogActorRunsWhileTheDiskHangsAndAllPlacesAreTaken) {
   for (unsigned place = 0; place < places; ++place) system_.spawn([&] { hang(); });
   all_hang.wait();
   std::promise<void> has_run;
-  system_.spawn([&](caf::stateful_actor<NamedAsTheLog>*) { has_run.set_value(); });
+  spawn_in_class(system_, JobClass::urgent, [&] { has_run.set_value(); });
   EXPECT_EQ(has_run.get_future().wait_for(std::chrono::minutes{1}), std::future_status::ready);
   may_end.count_down();
   disk->close();
