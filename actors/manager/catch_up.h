@@ -142,10 +142,11 @@ class HistoryFiller {
   CatchUpHost& host_;
   const EventLog& log_;
   LogIndex dropped_;
-  std::size_t next_ = 0;      // who is asked, until it fails to supply a part
-  bool asked_ = false;        // a question is under way
-  bool busy_ = false;         // an answer is being written
-  RequestTimer timer_;        // of that question
+  std::size_t next_ = 0;  // who is asked, until it fails to supply a part
+  bool asked_ = false;    // a question is under way
+  bool busy_ = false;     // an answer is being written
+  bool has_looked_for_beginning_ = false;
+  RequestTimer timer_;        // of the question
   std::size_t in_vain_ = 0;   // answers without records, one after another
   unsigned pause_ticks_ = 0;  // nobody has them: no hurry
   std::vector<std::string> others_;

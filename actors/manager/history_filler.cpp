@@ -5,6 +5,7 @@
 
 #include "actors/manager/catch_up.h"
 #include "events/store/history_piece.h"
+#include "events/store/log_beginning.h"
 
 namespace skein {
 namespace {
@@ -26,6 +27,11 @@ HistoryPart look_up(const EventLog& log, std::uint64_t after, std::uint64_t upto
   part.set_before_digest(piece->before.digest);
   for (const RecordPtr& record : piece->records) *part.add_records() = *record;
   return part;
+}
+
+bool has_beginning(const EventLog& log) {
+  const Result<std::shared_ptr<const Snapshot>> beginning = beginning_of(log);
+  return beginning && *beginning != nullptr;
 }
 
 }  // namespace
@@ -80,7 +86,14 @@ void HistoryFiller::part(const HistoryPart& part) {
   for (const Record& record : part.records()) records->push_back(std::make_shared<const Record>(record));
   const LogPosition before{prev(LogIndex{records->front()->index()}), Term{part.before_term()}, part.before_at_ns(),
                            part.before_digest()};
-  host_.beside([this, before, records](EventLog& log) -> CatchUpHost::Then {
+  const bool is_first = !std::exchange(has_looked_for_beginning_, true);
+  host_.beside([this, before, records, is_first](EventLog& log) -> CatchUpHost::Then {
+    // After a restart, the decision to drop these records may not be folded yet.
+    if (is_first && has_beginning(log))
+      return [this, base = log.base().index] {
+        busy_ = false;
+        set_dropped(base);
+      };
     return [this, outcome = log.fill_before(before, *records)] { filled(outcome); };
   });
 }

@@ -198,6 +198,29 @@ TEST_F(RetainingSwarm, AManagerWhoseArchiveFailsKeepsItsRecordsAndSaysSo) {
   expect_true_past(newcomer);
 }
 
+TEST_F(RetainingSwarm, ARestartedManagerDoesNotFetchWhatItHasDropped) {
+  TestHost& restarted = swarm.host(1);
+  TestHost& failing = swarm.host(3);  // it is asked first
+  fs::remove(folder_of(failing));
+  swarm.snapshot_every(1'000'000);
+  turn_on();
+  write(150);
+  wait_until_dropped({&restarted});
+  const LogIndex first = restarted.log->first();
+  for (const auto& host : swarm.hosts()) host->kill();
+  for (TestHost* host : {&failing, &restarted}) {
+    AppendGroup earlier;  // a killed process may not have stored how far the log is committed
+    earlier.hard_state = host->log->hard_state();
+    earlier.hard_state->commit = prev(first);
+    ASSERT_TRUE(host->log->append(earlier));
+    host->start(TestHost::Start::joins);
+  }
+  for (int step = 0; step < 300; ++step) {
+    swarm.pass(10ms);
+    ASSERT_GE(restarted.log->first(), first) << "after " << step << " steps";
+  }
+}
+
 TEST_F(RetainingSwarm, AManagerFinishesAnErasureOnlyAfterItHasDroppedTheRecordsWithTheValues) {
   TestHost& failing = follower();
   fs::remove(folder_of(failing));
