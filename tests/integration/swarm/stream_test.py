@@ -81,7 +81,7 @@ class StreamTest(unittest.TestCase):
         wait_until(self.clients, "the follower has connected")
         time.sleep(head_start)
         self.node.kill()
-        wait_until(lambda: follower.poll() is not None or "Waiting for a connection" in text_of(out), "its reaction")
+        wait_until(lambda: follower.poll() is not None or "Waiting to go on" in text_of(out), "its reaction")
         self.node.start()
         return follower.poll() is None
 

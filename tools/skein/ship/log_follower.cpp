@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -99,7 +100,10 @@ Result<void> LogFollower::read_once(const Take& take) {
 }
 
 Result<void> LogFollower::run(const Take& take) {
-  bool waits = options_.follow && is_served(session_);
+  // Asked again later, "last" would mean another start, and the events in between would be missing.
+  const bool starts_from_end =
+      std::ranges::any_of(options_.query, [](const auto& each) { return each.first == "last"; });
+  bool waits = options_.follow && !starts_from_end && is_served(session_);
   bool goes_on = true;
   std::set<std::string> told;  // the causes since the last line; the first one may be only that the stream has ended
   const Take noted = [&](const std::vector<EventLine>& lines) {
