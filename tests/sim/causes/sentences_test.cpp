@@ -117,7 +117,7 @@ TEST_F(Sentences, AFailureIsTheCauseOfTheRestart) {
   rewrite([](Record& record) {
     for (Event& event : *record.mutable_events())
       if (event.task_observed().status().state() == TASK_FAILED)
-        event.mutable_task_observed()->mutable_status()->set_error("dockerexec: unhealthy container");
+        event.mutable_task_observed()->mutable_status()->set_reason(TaskStatus::UNHEALTHY);
   });
   EXPECT_THAT(why_in_other(control::TASKS, cluster_.newest("db", 1)->id()).explanation.sentence(),
               HasSubstr("because the task before it failed its health check on node2"));
