@@ -64,6 +64,7 @@ class RestoredVolumesTest(RestoreSteps):
         self.inside(last, "db", "echo newest >>/data/rows; sync")
         wait_until(lambda: has_newest(last, "r*"), "a round has the row, so the node could take its data for saved")
         last.power_off()
+        self.manager.power_off()  # before it can tell the returning node what has happened since the backup
         self.restore_elsewhere(first.start())
         self.says("db", "has had a later owner than the log knows")
         wait_until(lambda: self.manager.skein("volume", "failover", "--yes", "db", status=None),
@@ -90,6 +91,7 @@ class RestoredVolumesTest(RestoreSteps):
         wait_until(lambda: manager.skein("volume", "failover", "--yes", "db", status=None), lambda: manager.stderr, 60)
         self.inside(last, "db", "echo new >/data/rows; sync")
         last.power_off()
+        self.manager.power_off()  # before it can tell the returning node what has happened since the backup
         self.restore_elsewhere(first.start())
         wait_until(lambda: self.manager.nodes()[last.name][0] == "Down", self.manager.nodes, 60)
         self.says("db", last.name + " may have taken it over")
