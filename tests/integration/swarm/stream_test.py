@@ -75,13 +75,12 @@ class StreamTest(unittest.TestCase):
         shipped = lines_of(out)
         self.assertEqual(shipped, [json.loads(line) for line in all_lines.splitlines()][:len(shipped)])
 
-    def follower_outlasts_restart(self, out: str, head_start: float) -> bool:
-        follower = self.start(out, "log", "tail", "-f", "--last", "0", "--filter", "type=ConfigCreated", "--format",
-                              "json")
+    def follower_outlasts_restart(self, out: str, head_start: float, *flags: str) -> bool:
+        follower = self.start(out, "log", "tail", "-f", "--last", "0", "--filter", "type=ConfigCreated", *flags)
         wait_until(self.clients, "the follower has connected")
         time.sleep(head_start)
         self.node.kill()
-        wait_until(lambda: follower.poll() is not None or "Waiting to go on" in text_of(out), "its reaction")
+        wait_until(lambda: follower.poll() is not None or "\nWaiting " in text_of(out), "its reaction")
         self.node.start()
         return follower.poll() is None
 
@@ -114,14 +113,20 @@ class StreamTest(unittest.TestCase):
         self.assertLess(len(bodies), 20)
         self.assertEqual("".join(bodies).count('"name":"waiting'), 100)
 
-    def test_tail_goes_on_after_a_restart_before_its_first_event(self) -> None:
-        out = self.node.home + "/tail.json"
+    def expect_tail_to_outlast_restart(self, name: str, *flags: str) -> None:
+        out = self.node.home + "/tail-" + name
         # Nothing shows when the follower has learned where the log ends. If the daemon dies earlier, the follower
         # exits, and the next attempt gives it more time.
-        self.assertTrue(any(self.follower_outlasts_restart(out, 0.1 * 2 ** attempt) for attempt in range(8)),
+        self.assertTrue(any(self.follower_outlasts_restart(out, 0.1 * 2 ** attempt, *flags) for attempt in range(8)),
                         text_of(out))
-        self.make_config("after_restart")
-        self.end_at(out, "after_restart")
+        self.make_config(name)
+        self.end_at(out, name)
+
+    def test_tail_goes_on_after_a_restart_before_its_first_event(self) -> None:
+        self.expect_tail_to_outlast_restart("after_restart", "--format", "json")
+
+    def test_tail_as_text_goes_on_after_a_restart_before_its_first_event(self) -> None:
+        self.expect_tail_to_outlast_restart("text_after_restart")
 
     def test_followers_end_when_a_backup_replaces_the_log(self) -> None:
         home, backup = self.node.home, self.node.home + "/backup"
