@@ -30,17 +30,18 @@ ALL = sorted(OF_RUNNING | OF_IDLE | IN_LOG_ONLY | OF_OTHER_OBJECTS | PAYLOADS | 
 
 
 def markers_in(text):
-    return set(re.findall("m4rk(%s|)" % "|".join(ALL), reader_views.with_claims_decoded(text)))
+    """The places of all markers; for one that is cut or unknown, the text after it. No random id has the prefix."""
+    return set(re.findall("m4_rk_(?=(%s|.{0,80}))" % "|".join(ALL), reader_views.with_claims_decoded(text)))
 
 
 def markers_in_files(*roots):
-    return {place for root in roots for _, data in sealed_bytes.files(root) if b"m4rk" in data
+    return {place for root in roots for _, data in sealed_bytes.files(root) if b"m4_rk_" in data
             for place in markers_in(data.decode(errors="replace"))}
 
 
 def printing(place):
     """A script that prints a marker which it does not contain."""
-    return "echo m4$(echo rk)" + place
+    return "echo m4_$(echo rk_)" + place
 
 
 CRASHING = (shell_image.NAME, "sh", "-c", printing("crash") + "; exit 3")
@@ -79,12 +80,13 @@ class PlantedMarkersTest(MarkerCase):
         """With a login, and with fields that would keep a task from starting."""
         spec = {"Name": "idle", "Labels": STACK, "Mode": {"Replicated": {"Replicas": 0}}, "TaskTemplate": {
             "ContainerSpec": {
-                "Image": shell_image.NAME, "Command": ["m4rkcommand"], "User": "ann:m4rkuser",
-                "Env": ["PASSWORD: m4rkmistyped"], "Sysctls": {"net.ipv4.tcp_fastopen_key": "m4rksysctl"},
-                "Privileges": {"SELinuxContext": {"User": "m4rkselinux"}},
+                "Image": shell_image.NAME, "Command": ["m4_rk_command"], "User": "ann:m4_rk_user",
+                "Env": ["PASSWORD: m4_rk_mistyped"], "Sysctls": {"net.ipv4.tcp_fastopen_key": "m4_rk_sysctl"},
+                "Privileges": {"SELinuxContext": {"User": "m4_rk_selinux"}},
                 "Mounts": [{"Type": "volume", "Source": "data", "Target": "/v", "VolumeOptions": {
-                    "Labels": {"key": "m4rkvolumelabel"}, "DriverConfig": {"Options": {"device": "m4rkvolumeopt"}}}}]}}}
-        self.login = base64.urlsafe_b64encode(json.dumps({"username": "ann", "password": "m4rklogin"}).encode())
+                    "Labels": {"key": "m4_rk_volumelabel"},
+                    "DriverConfig": {"Options": {"device": "m4_rk_volumeopt"}}}}]}}}
+        self.login = base64.urlsafe_b64encode(json.dumps({"username": "ann", "password": "m4_rk_login"}).encode())
         connection = http.client.HTTPConnection("localhost", timeout=30)
         self.addCleanup(connection.close)
         connection.sock = socket.socket(socket.AF_UNIX)
@@ -96,28 +98,28 @@ class PlantedMarkersTest(MarkerCase):
 
     def plant(self):
         manager, worker = self.manager, self.worker
-        manager.docker("node", "update", "--label-add", "key=m4rknodelabel", "--label-add", "catalog.zone=north",
+        manager.docker("node", "update", "--label-add", "key=m4_rk_nodelabel", "--label-add", "catalog.zone=north",
                        "node2")
-        manager.docker("network", "create", "-d", "overlay", "--label", "key=m4rknetworklabel", "-o",
-                       "key=m4rknetworkopt", "net")
-        manager.docker("secret", "create", "--label", "key=m4rksecretlabel", "pin", "-", typed="m4rksecret")
+        manager.docker("network", "create", "-d", "overlay", "--label", "key=m4_rk_networklabel", "-o",
+                       "key=m4_rk_networkopt", "net")
+        manager.docker("secret", "create", "--label", "key=m4_rk_secretlabel", "pin", "-", typed="m4_rk_secret")
         self.plant_in_idle_service()
-        self.create("app", "--env", "PASSWORD=m4rkenv", "--env", "SERVICE_DATABASE_URL=db://app:m4rkvariable@db",
-                    "--env", "SERVICE_NAME=app", "--label", "users=ann:m4rklabel", "--container-label",
-                    "key=m4rkcontainerlabel", "--health-cmd", "true m4rkhealth", "--health-interval", "500ms",
-                    "--log-driver", "json-file", "--log-opt", "labels=m4rklogopt", "--secret", "pin", "-p", "8080:80",
-                    shell_image.NAME, "sh", "-c", printing("output") + "; exec sleep 1000 # m4rkarg")
+        self.create("app", "--env", "PASSWORD=m4_rk_env", "--env", "SERVICE_DATABASE_URL=db://app:m4_rk_variable@db",
+                    "--env", "SERVICE_NAME=app", "--label", "users=ann:m4_rk_label", "--container-label",
+                    "key=m4_rk_containerlabel", "--health-cmd", "true m4_rk_health", "--health-interval", "500ms",
+                    "--log-driver", "json-file", "--log-opt", "labels=m4_rk_logopt", "--secret", "pin", "-p", "8080:80",
+                    shell_image.NAME, "sh", "-c", printing("output") + "; exec sleep 1000 # m4_rk_arg")
         self.create("crash", "--restart-condition", "none", *CRASHING)
-        self.create("broken", "--restart-condition", "none", shell_image.NAME, "TOKEN=m4rkerror", "app")
+        self.create("broken", "--restart-condition", "none", shell_image.NAME, "TOKEN=m4_rk_error", "app")
         container = manager.wait_running("app", 1)[0]["Status"]["ContainerStatus"]["ContainerID"]
-        worker.docker("exec", container, "PGPASSWORD=m4rkprogram", "psql", status=None)
+        worker.docker("exec", container, "PGPASSWORD=m4_rk_program", "psql", status=None)
         manager.docker("run", "--detach", "--name", "alone", "--network", "none", shell_image.NAME, "sleep", "1000")
-        manager.docker("exec", "alone", "PGPASSWORD=m4rkrunprogram", "psql", status=None)
-        manager.docker("service", "update", "--detach", "--label-add", "skein.http.port=m4rkrefusal", "app", status=1)
+        manager.docker("exec", "alone", "PGPASSWORD=m4_rk_runprogram", "psql", status=None)
+        manager.docker("service", "update", "--detach", "--label-add", "skein.http.port=m4_rk_refusal", "app", status=1)
         expected = OF_RUNNING - {"output"} | OF_IDLE | IN_LOG_ONLY | OF_OTHER_OBJECTS
         wait_until(lambda: markers_in(self.log()) == expected and '"service-given-up"' in self.log(),
                    lambda: markers_in(self.log()) ^ expected, 90)
-        self.assertIn("m4rkerror", manager.docker("service", "ps", "--no-trunc", "broken"))
+        self.assertIn("m4_rk_error", manager.docker("service", "ps", "--no-trunc", "broken"))
 
     def far(self, port, path, *flags, client=""):
         return self.manager.curl("https://%s:%d%s" % (self.manager.address, port, path),
@@ -134,7 +136,7 @@ class PlantedMarkersTest(MarkerCase):
         got["console"] = reader_views.all_of_the_console(lambda path: self.far(8443, path, *token), objects)
         got["claims"] = reader_views.with_claims_decoded("".join(
             manager.skein("log", "prove", str(json.loads(line)["index"])) for line in self.log().splitlines()
-            if "m4rk" in line or "hidden:" in line))
+            if "m4_rk_" in line or "hidden:" in line))
         for reader, text in got.items():
             self.assertRegex(text, "hidden:[0-9a-f]{16}", reader)
             self.assertEqual(markers_in(text), set(), reader)
@@ -149,7 +151,7 @@ class PlantedMarkersTest(MarkerCase):
         folder = os.path.join(self.manager.home, name)
         self.manager.skein("backup", folder + ".backup")
         with open(folder + ".backup", "rb") as file:
-            self.assertNotIn(b"m4rk", file.read())
+            self.assertNotIn(b"m4_rk_", file.read())
         with tarfile.open(fileobj=io.BytesIO(sealed_backup.unsealed(folder + ".backup"))) as tar:
             tar.extractall(folder + "/swarm")
         return folder
@@ -166,7 +168,7 @@ class PlantedMarkersTest(MarkerCase):
         self.assert_readers_get_none(objects)
         self.assertLessEqual({"env", "label", "output", "crash", "error"}, markers_in_files(worker.data_root))
         self.assertEqual(markers_in_files(worker.data_root) & (OF_IDLE | OF_OTHER_OBJECTS | PAYLOADS), set())
-        self.assertTrue(sealed_bytes.find(self.unpacked_backup("before"), b"m4rkerror"))
+        self.assertTrue(sealed_bytes.find(self.unpacked_backup("before"), b"m4_rk_error"))
 
         manager.docker("service", "rm", "app", "crash", "broken", "idle")
         wait_until(lambda: not worker.docker("ps", "-aq") and not manager.get("/v1.44/tasks"), worker.log)
@@ -185,7 +187,7 @@ class PlantedMarkersTest(MarkerCase):
         self.assertEqual(markers_in_files(worker.data_root, worker.exec_root), set())
         for root in (manager.data_root, self.unpacked_backup("after")):
             for place in sorted(OF_RUNNING | OF_IDLE | IN_LOG_ONLY):
-                self.assertEqual(list(sealed_bytes.find(root, b"m4rk" + place.encode())), [], place)
+                self.assertEqual(list(sealed_bytes.find(root, b"m4_rk_" + place.encode())), [], place)
         past = reader_views.all_of_the_console(lambda path: self.far(8443, path, client="alice"), objects)
         self.assertLessEqual(markers_in(past), OF_OTHER_OBJECTS)
         self.assert_readers_get_none(objects)
@@ -211,18 +213,18 @@ class ErasedOutputTest(MarkerCase):
         wait_until(lambda: self.logs("web") == {"later"}, worker.log)
         worker.kill()
         worker.start()
-        wait_until(lambda: "m4rklater" in manager.docker("service", "logs", "web", status=None), worker.log)
+        wait_until(lambda: "m4_rk_later" in manager.docker("service", "logs", "web", status=None), worker.log)
         self.assertEqual(manager.wait_running("web", 1)[0]["ID"], task["ID"])
 
     def test_events_and_answers_of_health_checks_are_erased_from_the_nodes_memory(self):
         self.start()
         manager, worker = self.manager, self.worker
-        self.create("web", "--container-label", "a=m4rkcontainerlabel", "--stop-grace-period", "0s", shell_image.NAME,
+        self.create("web", "--container-label", "a=m4_rk_containerlabel", "--stop-grace-period", "0s", shell_image.NAME,
                     "sleep", "1000")
         self.create("sick", "--restart-condition", "none", "--stop-grace-period", "0s", "--health-interval", "100ms",
                     "--health-cmd", printing("health") + "; exit 1", shell_image.NAME, "sleep", "1000")
         task, = manager.wait_running("web", 1)
-        worker.docker("exec", task["Status"]["ContainerStatus"]["ContainerID"], "echo", "m4rkprogram")
+        worker.docker("exec", task["Status"]["ContainerStatus"]["ContainerID"], "echo", "m4_rk_program")
         wait_until(lambda: "Failed" in manager.docker("service", "ps", "sick"), worker.log)
 
         def shown():
@@ -239,8 +241,8 @@ class ErasedOutputTest(MarkerCase):
     def test_the_status_is_1_while_a_container_has_an_erased_error(self):
         self.start()
         manager = self.manager
-        self.create("broken", "--restart-condition", "none", shell_image.NAME, "TOKEN=m4rkerror")
-        wait_until(lambda: "m4rkerror" in manager.docker("service", "ps", "--no-trunc", "broken"), self.worker.log)
+        self.create("broken", "--restart-condition", "none", shell_image.NAME, "TOKEN=m4_rk_error")
+        wait_until(lambda: "m4_rk_error" in manager.docker("service", "ps", "--no-trunc", "broken"), self.worker.log)
         task = manager.tasks("broken", running=False)[0]["ID"]
         manager.skein("log", "erase", "--task", task, "--yes", status=1)
         self.assertIn("values stay in the containers of 1 ended task", manager.stderr)
@@ -255,10 +257,10 @@ class ErasedOutputTest(MarkerCase):
     def test_what_a_failed_task_has_printed_expires_with_its_kept_output(self):
         self.start("--output-keep-age", "5s")
         self.create("crash", "--restart-condition", "none", *CRASHING)
-        wait_until(lambda: "m4rkcrash" in self.log(), self.worker.log)
+        wait_until(lambda: "m4_rk_crash" in self.log(), self.worker.log)
         self.manager.docker("service", "rm", "crash")
         wait_until(lambda: "ErasureFinished" in self.log(), self.manager.log, 60)
-        self.assertEqual(list(sealed_bytes.find(self.manager.data_root, b"m4rkcrash")), [])
+        self.assertEqual(list(sealed_bytes.find(self.manager.data_root, b"m4_rk_crash")), [])
         self.assertEqual(markers_in_files(self.worker.data_root), set())
         self.assert_intact()
 
