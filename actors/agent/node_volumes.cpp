@@ -386,19 +386,19 @@ void NodeVolumes::follow_port() {
   is_port_busy_ = true;
   store_.listen(is_needed, [this, post = thread_.post, is_needed](Result<void> result) {
     post([this, is_needed, result = std::move(result)] {
-      const auto go_on = [this] {
+      const auto resume = [this] {
         is_port_busy_ = false;
         follow_port();
       };
       if (result) {
         listens_ = is_needed;
         port_retry_ = {};
-        return go_on();
+        return resume();
       }
       if (port_retry_.failures == 0) spdlog::warn("volumes: cannot listen reason={:?}", result.refusal().text);
       const std::int64_t now_ns = thread_.now_ns();
       port_retry_.failed(result.refusal().text, now_ns, 5 * kSecondNs);
-      thread_.after(port_retry_.at_ns - now_ns, go_on);
+      thread_.after(port_retry_.at_ns - now_ns, resume);
     });
   });
 }

@@ -45,7 +45,7 @@ void NodeWatch::follow(const wire::WatchNodes& told, std::int64_t now_ns) {
   if (leader_ && leader_period_ns_ > 0) leader_->machine.set_period(leader_period_ns_);
 }
 
-void NodeWatch::leader_is(const std::string& node_id, const std::string& addr, std::int64_t now_ns) {
+void NodeWatch::set_leader(const std::string& node_id, const std::string& addr, std::int64_t now_ns) {
   if (!able() || (leader_ && leader_->addr == addr && leader_id_ == node_id)) return;
   if (leader_ && !leader_id_.empty() && (!last_ || last_->told == Finding::silent)) {
     last_ = std::move(leader_);

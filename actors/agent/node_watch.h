@@ -26,7 +26,7 @@ class NodeWatch {
   void follow(const wire::WatchNodes& told, std::int64_t now_ns);
   // The node's session is with this manager now; `addr` is empty if it runs on this machine. The previous leader's
   // machine is watched until it answers, because its failure may be the reason for the change.
-  void leader_is(const std::string& node_id, const std::string& addr, std::int64_t now_ns);
+  void set_leader(const std::string& node_id, const std::string& addr, std::int64_t now_ns);
 
   // Sends the probes that are due. Returns the results that are to be reported.
   wire::NodesSeen look(std::int64_t now_ns);

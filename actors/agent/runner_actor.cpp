@@ -104,7 +104,7 @@ void carry_out(RunnerSelf self, plan::Effect effect) {
 std::int64_t now(RunnerSelf self) { return self->state.clock_offset_ns + self->state.args.world->clock->steady_ns(); }
 
 // `ended_at`: when the container failed, if no daemon ran then. It is compared with an update's monitor time.
-void go_on(RunnerSelf self, WallTime ended_at = {}) {
+void resume(RunnerSelf self, WallTime ended_at = {}) {
   RunnerState& state = self->state;
   plan::ProgressOutput out = state.progress->take_output();
   const std::string& id = state.progress->task()->id();
@@ -112,7 +112,7 @@ void go_on(RunnerSelf self, WallTime ended_at = {}) {
     status.set_at_ns(ended_at.ns != 0 ? ended_at.ns : state.args.world->clock->now().ns);
   if (!out.reports.empty())
     self->send(state.args.parent, RunnerReport{id, std::move(out.reports), state.failure, state.image});
-  if (out.health) state.args.executor->health_is(TaskId{id}, out.health->health, out.health->failing);
+  if (out.health) state.args.executor->set_health(TaskId{id}, out.health->health, out.health->failing);
   for (const plan::Effect effect : out.effects) carry_out(self, effect);
   if (out.look_again_at_ns != 0) {
     const std::int64_t wait = std::max<std::int64_t>(0, out.look_again_at_ns - now(self));
@@ -141,7 +141,7 @@ void on_answer(RunnerSelf self, const ContainerAnswer& answer) {
       progress.removed(now(self));
       break;
   }
-  go_on(self);
+  resume(self);
 }
 
 void on_sandbox(RunnerSelf self, const SandboxReady& ready) {
@@ -151,7 +151,7 @@ void on_sandbox(RunnerSelf self, const SandboxReady& ready) {
   } else {
     self->state.progress->attached(ready.sandbox.refusal(), now(self));
   }
-  go_on(self);
+  resume(self);
 }
 
 RunnerActor::behavior_type runner(RunnerSelf self, const RunnerArgs& args) {
@@ -161,35 +161,35 @@ RunnerActor::behavior_type runner(RunnerSelf self, const RunnerArgs& args) {
   if (args.found) self->state.image = args.found->info.image;
   self->state.clock_offset_ns = args.world->clock->now().ns - args.world->clock->steady_ns();
   self->state.progress.emplace(args.task, args.found, now(self));
-  go_on(self, args.found && !args.found->running ? args.found->failed_at : WallTime{});
+  resume(self, args.found && !args.found->running ? args.found->failed_at : WallTime{});
   return {
       [self](const RunnerAssigned& assigned) {
         self->state.progress->assigned(assigned.task, now(self));
-        go_on(self);
+        resume(self);
       },
       [self](RunnerDismissed) {
         self->state.progress->dismissed(now(self));
-        go_on(self);
+        resume(self);
       },
       [self](RunnerTick tick) {
         if (tick.generation != self->state.generation) return;
         self->state.progress->tick(now(self));
-        go_on(self);
+        resume(self);
       },
       [self](const ContainerAnswer& answer) { on_answer(self, answer); },
       [self](const HealthAnswer& answer) {
         self->state.progress->checked(answer.exit_code, now(self));
-        go_on(self);
+        resume(self);
       },
       [self](const ContainerExited& exited) {
         self->state.failure = exited.exit.failure;
         self->state.progress->exited(exited.exit, now(self));
-        go_on(self);
+        resume(self);
       },
       [self](const SandboxReady& ready) { on_sandbox(self, ready); },
       [self](SandboxQuiet) {
         self->state.progress->unserved(now(self));
-        go_on(self);
+        resume(self);
       },
   };
 }

@@ -194,7 +194,7 @@ void on_watch(SessionSelf self, const wire::WatchNodes& told) {
   SessionState& state = self->state;
   if (state.phase != Phase::attending) return;
   // The machine at the other end is watched; after a detour that is not the leader's.
-  state.watch->leader_is(state.search->takes_detour() ? "" : state.leader_id, state.addr, steady_ns(self));
+  state.watch->set_leader(state.search->takes_detour() ? "" : state.leader_id, state.addr, steady_ns(self));
   state.watch->follow(told, steady_ns(self));
   if (told.answer_now()) say_seen(self, {});
   watch(self);
@@ -252,7 +252,7 @@ void on_welcome(SessionSelf self, const wire::Welcome& welcome) {
     spdlog::warn("session: the leader cannot be reached directly, using another manager addr={}", state.addr);
   if (wire::NodesSeen silent = state.watch->silent(steady_ns(self)); !silent.nodes().empty())
     say_seen(self, std::move(silent));
-  state.watch->leader_is({}, {}, steady_ns(self));  // it says whether it is to be watched
+  state.watch->set_leader({}, {}, steady_ns(self));  // it says whether it is to be watched
   arm_watch(self);
   self->send(state.args.agent, SessionOpened{NodeSession{self}});
   if (state.args.catalog != nullptr) say_containers(self, state.args.catalog->own_containers());

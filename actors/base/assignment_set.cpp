@@ -134,7 +134,7 @@ AssignedTask AssignmentSet::assigned(const TaskForNode& item) const {
   return assigned;
 }
 
-std::vector<AssignmentSet::Message> AssignmentSet::tell(const std::set<std::string>& ids, bool complete) const {
+std::vector<AssignmentSet::Message> AssignmentSet::notify(const std::set<std::string>& ids, bool complete) const {
   std::vector<std::shared_ptr<wire::ToAgent>> parts;
   std::size_t bytes = 0;
   const auto open_part = [&] {
@@ -163,7 +163,7 @@ std::vector<AssignmentSet::Message> AssignmentSet::complete() {
   removed_.clear();
   std::set<std::string> all;
   for (const auto& [id, item] : tasks_) all.insert(item.task->id());
-  return tell(all, true);
+  return notify(all, true);
 }
 
 std::vector<AssignmentSet::Message> AssignmentSet::changes() {
@@ -174,7 +174,7 @@ std::vector<AssignmentSet::Message> AssignmentSet::changes() {
     messages.push_back(std::move(message));
   }
   if (changed_.empty()) return messages;
-  for (Message& message : tell(std::exchange(changed_, {}), false)) messages.push_back(std::move(message));
+  for (Message& message : notify(std::exchange(changed_, {}), false)) messages.push_back(std::move(message));
   return messages;
 }
 

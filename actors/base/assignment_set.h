@@ -73,7 +73,7 @@ class AssignmentSet {
 
  private:
   AssignedTask assigned(const TaskForNode& item) const;
-  std::vector<Message> tell(const std::set<std::string>& ids, bool complete) const;
+  std::vector<Message> notify(const std::set<std::string>& ids, bool complete) const;
 
   WorldPtr world_;
   LogDriver default_log_;

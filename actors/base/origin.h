@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "actors/base/messages.h"
-#include "actors/plan/service/grounds.h"
+#include "actors/plan/service/decision_cause.h"
 
 namespace skein {
 
@@ -38,15 +38,15 @@ inline Origin own_origin(std::string via, const std::string& node_id, std::uint6
 }
 
 // Of a decision about a task or a service.
-inline Origin own_origin(std::string via, const std::string& node_id, const plan::Grounds& grounds) {
-  Origin origin = own_origin(std::move(via), node_id, grounds.index);
-  Cause& cause = *origin.mutable_cause();
-  cause.set_kind(grounds.kind);
-  cause.set_object(grounds.object);
-  for (const Cause::Kind kind : grounds.also_needed) cause.add_also_needed(kind);
-  if (grounds.index != 0) return origin;
-  cause.set_revision(grounds.revision);
-  cause.set_position(grounds.position);
+inline Origin own_origin(std::string via, const std::string& node_id, const plan::DecisionCause& cause) {
+  Origin origin = own_origin(std::move(via), node_id, cause.index);
+  Cause& stored = *origin.mutable_cause();
+  stored.set_kind(cause.kind);
+  stored.set_object(cause.object);
+  for (const Cause::Kind kind : cause.also_needed) stored.add_also_needed(kind);
+  if (cause.index != 0) return origin;
+  stored.set_revision(cause.revision);
+  stored.set_position(cause.position);
   return origin;
 }
 

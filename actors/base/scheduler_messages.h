@@ -7,7 +7,7 @@
 
 #include "actors/base/messages.h"
 #include "actors/base/volume_messages.h"
-#include "actors/plan/service/grounds.h"
+#include "actors/plan/service/decision_cause.h"
 #include "events/domain/reasons.h"
 
 namespace skein {
@@ -21,8 +21,8 @@ struct NoAddress {
 };
 struct LookAtStartOrder {};
 struct StartOrderSeen {
-  std::map<std::pair<std::string, std::uint64_t>, TaskError> waits_for;    // by service and spec version
-  std::map<std::pair<std::string, std::uint64_t>, plan::Grounds> came_up;  // for those that wait for nothing
+  std::map<std::pair<std::string, std::uint64_t>, TaskError> waits_for;          // by service and spec version
+  std::map<std::pair<std::string, std::uint64_t>, plan::DecisionCause> came_up;  // for those that wait for nothing
 };
 // The log has answered a proposal of volumes' homes, or it is time to make it again.
 struct HomesLogged {

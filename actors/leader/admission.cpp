@@ -167,7 +167,7 @@ Result<Endpoint> Admission::claim_ports(const std::string& service_id, const Ser
   Result<Endpoint> endpoint = ports_.resolve(service_id, spec.endpoint(), preferred);
   if (!endpoint) return endpoint;
   endpoint->clear_virtual_ips();
-  ServiceSpec outline;  // what PlaceTable reads
+  ServiceSpec outline;  // what HostPathTable reads
   outline.set_name(spec.name());
   *outline.mutable_endpoint() = spec.endpoint();
   if (route::has_routes(spec)) *outline.mutable_labels() = spec.labels();
@@ -184,8 +184,8 @@ void Admission::settle_ports(const std::string& service_id) {
 void Admission::hold_ports(const std::string& service_id) {
   const ServicePtr logged = service(service_id);
   const auto claimed = claimed_ports_.find(service_id);
-  places_.hold(service_id, {logged ? &logged->spec() : nullptr,
-                            claimed == claimed_ports_.end() ? nullptr : &claimed->second.first});
+  host_paths_.hold(service_id, {logged ? &logged->spec() : nullptr,
+                                claimed == claimed_ports_.end() ? nullptr : &claimed->second.first});
   if (claimed == claimed_ports_.end()) {
     return logged ? ports_.hold(service_id, logged->spec().name(), logged->endpoint()) : ports_.release(service_id);
   }

@@ -17,7 +17,7 @@
 #include "actors/leader/content_gate.h"
 #include "actors/plan/network/port_table.h"
 #include "actors/plan/network/used_subnets.h"
-#include "actors/plan/route/place_table.h"
+#include "actors/plan/route/host_path_table.h"
 #include "actors/plan/route/route_files.h"
 #include "events/base/id_map.h"
 #include "events/domain/file_versions.h"
@@ -74,7 +74,7 @@ class Admission {
   void settle_ports(const std::string& service_id);  // the log shows what came of it
 
   // ---- routes (admission_routes.cpp) ----
-  // Refused: PlaceTable::check(); a secret or config of a route is missing or malformed.
+  // Refused: HostPathTable::check(); a secret or config of a route is missing or malformed.
   Result<void> check_routes(const std::string& service_id, const ServiceSpec& spec, const World& world) const;
 
   // ---- networks, secrets, configs ----
@@ -127,7 +127,7 @@ class Admission {
   ById<Object> objects_;                        // of the generic kinds
   std::map<std::pair<Aggregate, std::string>, std::string> names_;  // to ids
   plan::PortTable ports_;
-  plan::PlaceTable places_;
+  plan::HostPathTable host_paths_;
   std::map<std::string, std::pair<ServiceSpec, Endpoint>> claimed_ports_;  // by service: what it may get
   Claims claims_;
   ContentGate content_gate_;

@@ -68,7 +68,7 @@ Result<void> Admission::check_route_files(const ServicePtr& before, const Servic
 }
 
 Result<void> Admission::check_routes(const std::string& service_id, const ServiceSpec& spec, const World& world) const {
-  if (Result<void> free = places_.check(service_id, spec); !free) return free;
+  if (Result<void> free = host_paths_.check(service_id, spec); !free) return free;
   if (!route::has_routes(spec)) return {};
   if (Result<void> closed = check_guarded_ports(spec); !closed) return closed;
   return check_route_files(service(service_id), spec, world);

@@ -52,13 +52,13 @@ CatalogRead read_catalog(const View& view) {
 
 void follow(plan::CatalogUpdates& updates, const FoldedChange& folded) {
   const Change& change = folded.change;
-  if (const auto* cluster = std::get_if<ClusterPtr>(&change.state)) updates.cluster_is(**cluster);
+  if (const auto* cluster = std::get_if<ClusterPtr>(&change.state)) updates.set_cluster(**cluster);
   if (const auto* node = std::get_if<NodePtr>(&change.state))
-    change.removed ? updates.node_gone(change.id) : updates.node_is(**node);
+    change.removed ? updates.node_gone(change.id) : updates.set_node(**node);
   if (const auto* service = std::get_if<ServicePtr>(&change.state))
-    change.removed ? updates.service_gone(change.id) : updates.service_is(**service);
+    change.removed ? updates.service_gone(change.id) : updates.set_service(**service);
   if (const auto* task = std::get_if<TaskPtr>(&change.state))
-    change.removed ? updates.task_gone(change.id) : updates.task_is(**task, folded.spec);
+    change.removed ? updates.task_gone(change.id) : updates.set_task(**task, folded.spec);
 }
 
 void follow(CatalogSelf self, const FoldedRecords& records) {
@@ -87,10 +87,10 @@ void on_read(CatalogSelf self, const CatalogRead& read) {
   CatalogState& state = self->state;
   if (state.followers.empty()) return forget_log(state);  // all have unsubscribed in the meantime
   state.index = read.index.value();
-  if (read.cluster) state.updates.cluster_is(*read.cluster);
-  for (const NodePtr& node : read.nodes) state.updates.node_is(*node);
-  for (const ServicePtr& service : read.services) state.updates.service_is(*service);
-  for (const auto& [task, spec] : read.tasks) state.updates.task_is(*task, spec);
+  if (read.cluster) state.updates.set_cluster(*read.cluster);
+  for (const NodePtr& node : read.nodes) state.updates.set_node(*node);
+  for (const ServicePtr& service : read.services) state.updates.set_service(*service);
+  for (const auto& [task, spec] : read.tasks) state.updates.set_task(*task, spec);
   state.log_part = LogPart::known;
   for (const FoldedRecords& records : std::exchange(state.queued, {})) follow(self, records);
   queue_telling(self);
@@ -98,7 +98,7 @@ void on_read(CatalogSelf self, const CatalogRead& read) {
 
 // ---- sending to followers ------------------------------------------------------------------------------------------
 
-void tell(CatalogSelf self, CatalogChanges changes, std::uint64_t number, const std::vector<CatalogListener>& to) {
+void notify(CatalogSelf self, CatalogChanges changes, std::uint64_t number, const std::vector<CatalogListener>& to) {
   changes.set_index(number);
   for (CatalogChanges& part : plan::in_parts(std::move(changes), kCatalogPartBytes)) {
     auto message = std::make_shared<wire::ToAgent>();
@@ -107,7 +107,7 @@ void tell(CatalogSelf self, CatalogChanges changes, std::uint64_t number, const 
   }
 }
 
-void tell_followers(CatalogSelf self) {
+void notify_followers(CatalogSelf self) {
   CatalogState& state = self->state;
   state.tell_queued = false;
   if (state.log_part != LogPart::known) return;
@@ -118,11 +118,11 @@ void tell_followers(CatalogSelf self) {
   state.newcomers.clear();
   const std::uint64_t number = state.numbers.next(state.index);
   // Old followers also get the number that new ones get; otherwise they would take it for one of another cluster.
-  if (!old.empty() && (plan::has_news(changes) || !fresh.empty())) tell(self, std::move(changes), number, old);
+  if (!old.empty() && (plan::has_news(changes) || !fresh.empty())) notify(self, std::move(changes), number, old);
   if (fresh.empty()) return;
   CatalogChanges whole = state.updates.whole();
   whole.set_leader_id(state.args.node_id);
-  tell(self, std::move(whole), number, fresh);
+  notify(self, std::move(whole), number, fresh);
 }
 
 void on_follower(CatalogSelf self, const FollowCatalog& follow) {
@@ -152,7 +152,7 @@ CatalogActor::behavior_type catalog(CatalogSelf self, const CatalogArgs& args) {
         queue_telling(self);
       },
       [self](const CatalogRead& read) { on_read(self, read); },
-      [self](TellFollowers) { tell_followers(self); },
+      [self](TellFollowers) { notify_followers(self); },
   };
 }
 

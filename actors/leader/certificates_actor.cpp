@@ -163,7 +163,8 @@ CertificatesActor::behavior_type certificates_behavior(CertificatesSelf self, co
         step_certificates(self);
       },
       [self](const AcmeAnswered& answered) {
-        self->state.certifier->hear(answered.ticket, std::move(*answered.answer), self->state.args.world->clock->now());
+        self->state.certifier->on_answer(answered.ticket, std::move(*answered.answer),
+                                         self->state.args.world->clock->now());
         step_certificates(self);
       },
       [self](const ProposalResult& result) { end_certificate_proposal(self, result); },

@@ -25,7 +25,7 @@ Ask<Task> ask_for_desire(const ServiceActor& service, const std::shared_ptr<cons
     caf::delayed_anon_send(service, std::chrono::nanoseconds{kRefusedWait_ns},
                            AskTask{{}, order->change.task_id, ask_for_desire(service, order)});
   };
-  return {decide, own_origin("orchestrator", order->node_id, order->change.grounds), reply};
+  return {decide, own_origin("orchestrator", order->node_id, order->change.cause), reply};
 }
 
 }  // namespace skein

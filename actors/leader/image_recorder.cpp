@@ -13,7 +13,7 @@ ImageRecorder::ImageRecorder(CommandParts parts, const std::vector<ServiceImages
   for (const ServiceImages& images : logged) known_.emplace(images.service_id(), images);
 }
 
-void ImageRecorder::hear(const ImageSeen& seen) {
+void ImageRecorder::on_image_seen(const ImageSeen& seen) {
   ServiceImages& known = known_[seen.service_id];
   if (!image_runs::is_news(known, seen.ran, seen.has_just_started)) return;
   image_runs::evolve(known, seen.ran, 0);

@@ -20,7 +20,7 @@ class ImageRecorder {
  public:
   ImageRecorder(CommandParts parts, const std::vector<ServiceImages>& logged);
 
-  void hear(const ImageSeen& seen);  // REQUIRES: the service exists
+  void on_image_seen(const ImageSeen& seen);  // REQUIRES: the service exists
   void on_result(const ProposalResult& result);
   TaskForNode with_adopted_image(TaskForNode item) const;
   void service_gone(const std::string& id) { known_.erase(id); }

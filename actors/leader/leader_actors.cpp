@@ -87,10 +87,10 @@ CommandParts LeaderActors::command_parts() {
 
 void LeaderActors::start_services() {
   std::map<std::string, std::vector<std::pair<TaskPtr, SpecPtr>>> tasks;
-  for (const ServicePtr& service : args_.seed->services) node_subscribers_.service_is(*service, false);
+  for (const ServicePtr& service : args_.seed->services) node_subscribers_.set_service(*service, false);
   for (const auto& item : args_.seed->tasks) {
     tasks[item.first->service_id()].push_back(item);
-    node_subscribers_.task_is(*item.first, false);
+    node_subscribers_.set_task(*item.first, false);
   }
   for (const ServicePtr& service : args_.seed->services) {
     start_service(service->id(), service, std::move(tasks[service->id()]));
@@ -205,7 +205,7 @@ void LeaderActors::attend(const Attends& attends) {
   attends.answers->end({Errc::not_found, "unknown node " + attends.node_id});
 }
 
-void LeaderActors::hear(NodeSaid said) {
+void LeaderActors::on_node_said(NodeSaid said) {
   said.arrived_ns = args_.world->clock->now().ns;
   if (const auto& problems = term_actors_->handles().problems; problems && said.message->has_problems())
     caf::anon_send(problems, said);
@@ -220,14 +220,14 @@ bool LeaderActors::have_reported(const std::set<std::string>& node_ids) const {
   });
 }
 
-void LeaderActors::hear(const NodeHungUp& hung_up) {
+void LeaderActors::on_node_hung_up(const NodeHungUp& hung_up) {
   sessions_.close(hung_up.node_id, hung_up.session);
   if (const auto node = node_actors_.find(hung_up.node_id); node != node_actors_.end())
     caf::anon_send(node->second, hung_up);
 }
 
-void LeaderActors::hear(const ImageSeen& seen) {
-  if (admission_.service(seen.service_id)) images_->hear(seen);
+void LeaderActors::on_image_seen(const ImageSeen& seen) {
+  if (admission_.service(seen.service_id)) images_->on_image_seen(seen);
 }
 
 void LeaderActors::forward(const ReadLogsOf& read) {
@@ -257,7 +257,7 @@ void LeaderActors::ended(const Outcome& outcome) {
   for (const std::string& id : std::exchange(gone_services_, {})) service_gone({id});
 }
 
-void LeaderActors::hear(const TrafficCounted& counted) {
+void LeaderActors::on_traffic_counted(const TrafficCounted& counted) {
   if (const auto service = service_actors_.find(counted.service_id); service != service_actors_.end())
     caf::anon_send(service->second, counted);
 }
@@ -382,7 +382,7 @@ void LeaderActors::refresh_nodes(const std::string& service_id, const ServiceAct
 void LeaderActors::follow_service(const Change& change) {
   if (change.removed) images_->service_gone(change.id);
   const StateChanged<Service> told{std::get<ServicePtr>(change.state), change.removed, index_};
-  node_subscribers_.service_is(*told.state, change.removed);
+  node_subscribers_.set_service(*told.state, change.removed);
   const auto actor = service_actors_.find(change.id);
   if (actor != service_actors_.end()) {
     refresh_nodes(change.id, actor->second);

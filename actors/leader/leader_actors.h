@@ -66,10 +66,10 @@ class LeaderActors {
 
   // Sessions of agents. A node that was removed is told so.
   void attend(const Attends& attends);
-  void hear(NodeSaid said);
-  void hear(const NodeHungUp& hung_up);
-  void hear(const ImageSeen& seen);
-  void hear(const TrafficCounted& counted);
+  void on_node_said(NodeSaid said);
+  void on_node_hung_up(const NodeHungUp& hung_up);
+  void on_image_seen(const ImageSeen& seen);
+  void on_traffic_counted(const TrafficCounted& counted);
   void forward(const ReadLogsOf& read);
   void forward(const LogCreditFor& credit);
 

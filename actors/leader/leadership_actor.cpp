@@ -144,10 +144,10 @@ LeadershipActor::behavior_type leadership(LeadershipSelf self, const LeadershipA
       },
       [self](const Attends& attends) { on_attends(self, attends); },
       [self](NodeSaid& said) {
-        if (self->state.group) self->state.group->hear(std::move(said));
+        if (self->state.group) self->state.group->on_node_said(std::move(said));
       },
       [self](const NodeHungUp& hung_up) {
-        if (self->state.group) self->state.group->hear(hung_up);
+        if (self->state.group) self->state.group->on_node_hung_up(hung_up);
       },
       [self](const ReadLogsOf& read) {
         if (self->state.group) self->state.group->forward(read);
@@ -168,10 +168,10 @@ LeadershipActor::behavior_type leadership(LeadershipSelf self, const LeadershipA
         if (self->state.group && resume.term == self->state.term) resume.act();
       },
       [self](const ImageSeen& seen) {
-        if (self->state.group) self->state.group->hear(seen);
+        if (self->state.group) self->state.group->on_image_seen(seen);
       },
       [self](const TrafficCounted& counted) {
-        if (self->state.group) self->state.group->hear(counted);
+        if (self->state.group) self->state.group->on_traffic_counted(counted);
       },
       [self](const ManagerOffer& offer) {
         if (self->state.group) self->state.group->offers(offer);

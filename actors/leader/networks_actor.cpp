@@ -42,7 +42,7 @@ void follow_cluster(Self self, const ClusterPtr& cluster) {
   NetworksState& state = self->state;
   const bool same_keys = state.cluster && state.cluster->network_keys_at_ns() == cluster->network_keys_at_ns();
   state.cluster = cluster;
-  state.news.cluster_is(*cluster);
+  state.news.set_cluster(*cluster);
   if (same_keys) return;
   std::vector<NetworkKey> keys;
   for (const NetworkKeyRef& known : cluster->network_keys()) {
@@ -67,8 +67,8 @@ void follow_network(Self self, const NetworkPtr& network, bool removed) {
     state.book.network_gone(network->id());
     return state.news.network_gone(network->id());
   }
-  state.book.network_is(*network);
-  state.news.network_is(network);
+  state.book.set_network(*network);
+  state.news.set_network(network);
   if (network::is_encrypted(network->spec())) renew_keys(self);
   if (!network->spec().ingress()) return;
   for (const auto& [id, node] : state.nodes) hold_node_address(self, *node);
@@ -100,7 +100,7 @@ void follow_node(Self self, const NodePtr& now, bool removed) {
   }
   follow_attached(self, node.id(), node.attached());
   state.nodes[node.id()] = now;
-  state.news.node_is(node);
+  state.news.set_node(node);
   if (is_down(node)) state.confirmations.gone(node.id());
   hold_node_address(self, node);
 }
@@ -108,7 +108,7 @@ void follow_node(Self self, const NodePtr& now, bool removed) {
 void follow_service(Self self, const Service& service, bool removed) {
   hold(self, service.id(), removed ? Addresses{} : plan::addresses_of(service));
   if (removed) return self->state.news.service_gone(service.id());
-  self->state.news.service_is(service);
+  self->state.news.set_service(service);
 }
 
 void follow_task(Self self, const Task& task, const SpecPtr& spec, bool removed) {
@@ -118,7 +118,7 @@ void follow_task(Self self, const Task& task, const SpecPtr& spec, bool removed)
   const bool keeps_addresses = !removed && may_hold_resources(task) && self->state.news.has_task(task.id());
   if (!keeps_addresses) hold(self, task.id(), removed ? Addresses{} : plan::addresses_of(task));
   if (removed || !spec) return self->state.news.task_gone(task.id());
-  self->state.news.task_is(task, *spec);
+  self->state.news.set_task(task, *spec);
 }
 
 void follow(Self self, const FoldedChange& folded) {
@@ -154,7 +154,7 @@ void note_told(NetworksState& state, const std::string& node_id, bool complete) 
   state.confirmations.told(node_id, state.index);
 }
 
-void tell(Self self, plan::NetworkTelling telling) {
+void notify(Self self, plan::NetworkTelling telling) {
   NetworksState& state = self->state;
   for (const std::string& node_id : telling.node_ids) note_told(state, node_id, telling.complete);
   for (const auto& message : plan::network_messages(std::move(telling.parts), telling.complete, state.index))
@@ -183,7 +183,7 @@ void tell_nodes(Self self) {
   std::size_t nodes = 0;
   for (plan::NetworkTelling& telling : state.news.take()) {
     nodes += telling.node_ids.size();
-    tell(self, std::move(telling));
+    notify(self, std::move(telling));
   }
   for (const NetworkListener& node : std::exchange(state.await_round, {})) self->send(node, NetworksTold{});
   state.pacing.round_sent(nodes, had_joins && !state.news.has_joins(), now_ns);

@@ -99,15 +99,15 @@ void on_removed(Self self, std::uint64_t index) {
 // It may have less than before. Looked at again a moment later, for what was placed here before the scheduler knew.
 void make_room(Self self, bool again) {
   const NodeState& state = self->state;
-  const plan::Grounds grounds{Cause::NODE_RESOURCES, node_of(self).id(), state.resources_index,
-                              node_of(self).revision()};
+  const plan::DecisionCause cause{Cause::NODE_RESOURCES, node_of(self).id(), state.resources_index,
+                                  node_of(self).revision()};
   for (const std::string& id : plan::to_evict(state.writer->state(), state.assigned->all())) {
     const Task& task = *state.assigned->find(id)->task;
     self->send(state.args.router,
                AskTask{task.service_id(),
                        id,
                        {[](const Task& now, const DecideContext&) { return task::evict(now, plan::lacks_resources()); },
-                        own_origin("orchestrator", node_of(self).id(), grounds),
+                        own_origin("orchestrator", node_of(self).id(), cause),
                         {}}});
   }
   if (again) self->delayed_send(self, kPlacedMeanwhile, MakeRoom{});
@@ -117,7 +117,7 @@ void on_node(Self self, const StateChanged<Node>& changed) {
   if (changed.removed) return on_removed(self, changed.index);
   const NodePtr before = self->state.writer->state();
   self->state.writer->changed(changed.state);
-  tell_news(self);
+  send_news(self);
   arm(self);
   stand(self);
   const bool has_other_resources = !same(before->description().resources(), changed.state->description().resources());
@@ -136,7 +136,7 @@ void on_facts(Self self, const SwarmChanged& changed) {
     arm(self);  // the timer may have been set for much later
     welcome(self);
   }
-  tell_news(self);
+  send_news(self);
 }
 
 // The leader before may not have come to the end of taking them out of service, so it is begun again. Till then their

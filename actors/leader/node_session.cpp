@@ -17,7 +17,7 @@ namespace skein::node_actor {
 constexpr std::chrono::milliseconds kSpendPause{20};  // handles waiting reports in small groups
 
 template <class Fill>
-static void tell(Self self, Fill fill) {
+static void notify(Self self, Fill fill) {
   if (!self->state.to_agent) return;
   auto message = std::make_shared<wire::ToAgent>();
   fill(*message);
@@ -25,13 +25,13 @@ static void tell(Self self, Fill fill) {
 }
 
 void welcome(Self self) {
-  tell(self, [&](wire::ToAgent& message) {
+  notify(self, [&](wire::ToAgent& message) {
     message.mutable_welcome()->set_term(self->state.args.term.value());
     message.mutable_welcome()->set_heartbeat_ns(self->state.args.facts->heartbeat_ns);
   });
 }
 
-void tell_news(Self self) {
+void send_news(Self self) {
   wire::SwarmNews news = self->state.args.facts->news;
   news.set_role(node::acting_role(node_of(self)));
   news.set_warning(self->state.warnings.text());
@@ -40,7 +40,7 @@ void tell_news(Self self) {
   std::string bytes = news.SerializeAsString();
   if (!self->state.to_agent || bytes == self->state.told_news) return;
   self->state.told_news = std::move(bytes);
-  tell(self, [&](wire::ToAgent& message) { *message.mutable_news() = std::move(news); });
+  notify(self, [&](wire::ToAgent& message) { *message.mutable_news() = std::move(news); });
 }
 
 static void follow_catalog(Self self, bool follows) {
@@ -83,7 +83,7 @@ void attend(Self self, const Attends& attends) {
   state.told_news.clear();
   state.asked_for_networks = state.knows_networks = false;
   welcome(self);
-  tell_news(self);
+  send_news(self);
   for (AssignmentSet::Message& message : state.assigned->complete()) state.to_agent->put(std::move(message));
 }
 
@@ -242,10 +242,10 @@ static void log_accesses(Self self, const wire::AccessReport& report) {
 }
 
 void on_written(Self self, const AccessesWritten& written) {
-  tell(self, [&](wire::ToAgent& message) { message.mutable_accesses_logged()->set_report_id(written.report_id); });
+  notify(self, [&](wire::ToAgent& message) { message.mutable_accesses_logged()->set_report_id(written.report_id); });
 }
 
-static void hear(Self self, const NodeSaid& said) {
+static void on_node_said(Self self, const NodeSaid& said) {
   NodeState& state = self->state;
   switch (said.message->body_case()) {
     case wire::FromAgent::kHello:
@@ -255,7 +255,7 @@ static void hear(Self self, const NodeSaid& said) {
     case wire::FromAgent::kReports:
       return on_reports(self, *said.message);
     case wire::FromAgent::kHeartbeat:
-      return tell(self, [](wire::ToAgent& message) { message.mutable_heartbeat(); });
+      return notify(self, [](wire::ToAgent& message) { message.mutable_heartbeat(); });
     case wire::FromAgent::kMeshTrue:
       return self->send(state.args.networks, NodeIsTrue{node_of(self).id(), said.message->mesh_true().index()});
     case wire::FromAgent::kLeaving:
@@ -287,13 +287,13 @@ static void hear(Self self, const NodeSaid& said) {
 
 static void update_warnings(Self self, const NodeSaid& said) {
   plan::NodeWarnings& warnings = self->state.warnings;
-  if (!warnings.hear(*said.message, said.arrived_ns, steady_ns(self))) return;
+  if (!warnings.on_message(*said.message, said.arrived_ns, steady_ns(self))) return;
   if (warnings.text().empty())
     spdlog::info("nodes: warning cleared node={}", node_of(self).id());
   else
     spdlog::warn("nodes: node needs attention node={} reason={:?}", node_of(self).id(), warnings.text());
   settle_status(self);
-  tell_news(self);
+  send_news(self);
 }
 
 void on_said(Self self, const NodeSaid& said) {
@@ -302,7 +302,7 @@ void on_said(Self self, const NodeSaid& said) {
   state.liveness->heard(steady_ns(self));
   update_warnings(self, said);
   if (!state.logs->is_paced_by_reader(*said.message)) state.budget.heard(said.message, steady_ns(self));
-  hear(self, said);
+  on_node_said(self, said);
   arm_budget(self);
 }
 

@@ -103,13 +103,13 @@ void conclude(Self self, const plan::NewStatus& verdict) {
   settle_status(self);
 }
 
-void give_up_tasks(Self self, const char* why, const plan::Grounds& grounds) {
+void give_up_tasks(Self self, const char* why, const plan::DecisionCause& cause) {
   for (const TaskPtr& task : self->state.assigned->not_ended()) {
     self->send(self->state.args.router,
                AskTask{task->service_id(),
                        task->id(),
                        {[why](const Task& now, const DecideContext& at) { return task::orphan(now, why, at); },
-                        own_origin("session", node_of(self).id(), grounds),
+                        own_origin("session", node_of(self).id(), cause),
                         {}}});
   }
 }

@@ -24,7 +24,7 @@
 #include "actors/leader/node_budget.h"
 #include "actors/leader/spend_budget.h"
 #include "actors/plan/node/node_warnings.h"
-#include "actors/plan/service/grounds.h"
+#include "actors/plan/service/decision_cause.h"
 
 namespace skein::node_actor {
 
@@ -106,7 +106,7 @@ void decide_self(Self self, DecideNode decide, const std::string& principal, Rep
 // Writes the current status to the log if it differs, and retries if the log refuses it.
 void settle_status(Self self);
 void conclude(Self self, const plan::NewStatus& verdict);
-void give_up_tasks(Self self, const char* why, const plan::Grounds& grounds);
+void give_up_tasks(Self self, const char* why, const plan::DecisionCause& cause);
 
 plan::LivenessRules rules_of(const NodeArgs& args);
 void arm(Self self);
@@ -118,7 +118,7 @@ void on_machine(Self self, const MachineVerdict& machine);
 // ---- node_session.cpp ----------------------------------------------------------------------------------------------
 
 void welcome(Self self);
-void tell_news(Self self);
+void send_news(Self self);
 void attend(Self self, const Attends& attends);
 void hang_up(Self self, const Refusal& why);
 void on_said(Self self, const NodeSaid& said);

@@ -209,7 +209,7 @@ ProblemsActor::behavior_type problems_behavior(ProblemsSelf self, const Problems
   return {
       [self](const FoldedRecords& records) { follow_for_problems(self, records); },
       [self](const NodeSaid& said) {
-        self->state.watch->hear(said.node_id, said.message->problems(), self->state.args.world->clock->now().ns);
+        self->state.watch->on_report(said.node_id, said.message->problems(), self->state.args.world->clock->now().ns);
       },
       [self](const Submit& submit) {
         self->state.asking.push_back(submit);

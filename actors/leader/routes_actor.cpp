@@ -145,7 +145,7 @@ void send_routes(const RoutesState& state, RouteChanges changes, const std::vect
   }
 }
 
-void tell_entries(RoutesSelf self) {
+void notify_entries(RoutesSelf self) {
   RoutesState& state = self->state;
   state.tell_queued = false;
   RouteChanges changes = state.updates->take();
@@ -219,7 +219,7 @@ RoutesActor::behavior_type routes_behavior(RoutesSelf self, const RoutesArgs& ar
       [self](const RoutesReported& reported) { on_route_report(self, reported); },
       [self](const DrainRequests& drain) { begin_drain(self, drain.task); },
       [self](const Submit& submit) { answer_route_status(self->state, submit); },
-      [self](TellEntries) { tell_entries(self); },
+      [self](TellEntries) { notify_entries(self); },
       [self](LookAtDrains) { finish_drains(self); },
   };
 }

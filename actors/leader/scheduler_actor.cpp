@@ -106,8 +106,8 @@ void on_homes_logged(SchedulerSelf self, HomesLogged logged) {
 void on_cluster(SchedulerSelf self, const ClusterPtr& cluster) {
   if (!cluster) return;
   self->state.cluster_id = cluster->id();
-  self->state.volumes.cluster_is(cluster);
-  self->state.copied_volumes->cluster_is(cluster);
+  self->state.volumes.set_cluster(cluster);
+  self->state.copied_volumes->set_cluster(cluster);
   self->state.causes.cluster_changed(*cluster);
   queue_again(self);
 }
@@ -130,7 +130,7 @@ void on_task(SchedulerSelf self, const TaskChanged& changed) {
   if (changed.removed) {
     state.placer.task_gone(task.id());
   } else {
-    state.placer.task_is(task, changed.spec);
+    state.placer.set_task(task, changed.spec);
   }
   if (held_on != nullptr && !state.placer.has_placed(task.id()))
     state.causes.room_freed(held_on->id(), changed.spec, task.revision());
@@ -169,17 +169,17 @@ void on_node(SchedulerSelf self, const std::string& id, const NodePtr& node) {  
     state.sessions.erase(id);
     state.nodes.erase(id);
   }
-  state.volumes.node_is(id, state.placer.node(id));
-  state.copied_volumes->planner().node_is(id);
+  state.volumes.set_node(id, state.placer.node(id));
+  state.copied_volumes->planner().set_node(id);
   queue_again(self);
 }
 
-void ask(SchedulerSelf self, const plan::WaitingTask& waiting, const plan::Grounds& grounds,
+void ask(SchedulerSelf self, const plan::WaitingTask& waiting, const plan::DecisionCause& cause,
          std::function<Result<Decision>(const Task&, const DecideContext&)> decide) {
   self->send(self->state.args.router,
              AskTask{waiting.task->service_id(),
                      waiting.task->id(),
-                     {std::move(decide), own_origin("scheduler", self->state.args.node_id, grounds), {}}});
+                     {std::move(decide), own_origin("scheduler", self->state.args.node_id, cause), {}}});
 }
 
 void hold_back(SchedulerSelf self, const plan::WaitingTask& waiting, const TaskError& why) {
@@ -192,16 +192,16 @@ void hold_back(SchedulerSelf self, const plan::WaitingTask& waiting, const TaskE
 
 void assign(SchedulerSelf self, const plan::WaitingTask& waiting, const plan::Placed& placed) {
   SchedulerState& state = self->state;
-  const plan::Grounds grounds = state.causes.of(waiting, placed.node_id);
+  const plan::DecisionCause cause = state.causes.of(waiting, placed.node_id);
   state.causes.forget(placed.task_id);
   state.proposed_reasons.erase(placed.task_id);
   if (plan::needs_networks(waiting.spec->spec())) {
     state.on_networks[placed.task_id] = waiting;
     return self->send(state.args.networks,
                       AssignOnNetworks{waiting.task, waiting.spec, placed.node_id, placed.generic,
-                                       PlacementSource{self}, own_origin("scheduler", state.args.node_id, grounds)});
+                                       PlacementSource{self}, own_origin("scheduler", state.args.node_id, cause)});
   }
-  ask(self, waiting, grounds,
+  ask(self, waiting, cause,
       [node = NodeId{placed.node_id}, items = placed.generic](const Task& task, const DecideContext&) {
         return task::assign(task, node, {}, items);
       });
@@ -248,8 +248,8 @@ bool place_as_directed(SchedulerState& state, const plan::WaitingTask& waiting, 
     return true;
   }
   const plan::VolumeVerdict verdict = state.copied_volumes->planner().verdict(waiting, now.ns);
-  if (verdict.is_outdated) state.copied_volumes->stop({waiting.task, verdict.grounds});
-  if (verdict.grounds.kind != Cause::UNKNOWN) state.causes.released(id, verdict.grounds);
+  if (verdict.is_outdated) state.copied_volumes->stop({waiting.task, verdict.cause});
+  if (verdict.cause.kind != Cause::UNKNOWN) state.causes.released(id, verdict.cause);
   if (!verdict.reason.empty()) out.held_back.push_back({id, verdict.reason, verdict.code});
   if (!verdict.node.empty()) state.placer.place_on(waiting, verdict.node, out);
   return !verdict.reason.empty() || !verdict.node.empty();
@@ -276,7 +276,7 @@ void place(SchedulerSelf self, const PlaceNow& now) {
   carry_out(self, state.placer.place(batch, time), false);
   if (now.again) state.causes.all_tried();
   state.fresh.clear();
-  state.copied_volumes->go_on();
+  state.copied_volumes->resume();
   log_homes(self);
 }
 
@@ -344,47 +344,47 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
   for (const NodePtr& node : args.seed->nodes) {
     state.nodes[node->id()] = node;
     state.placer.upsert_node(node);
-    state.volumes.node_is(node->id(), node.get());
-    planner.node_is(node->id());
+    state.volumes.set_node(node->id(), node.get());
+    planner.set_node(node->id());
   }
   for (const ServicePtr& service : args.seed->services) {
-    state.volumes.service_is(service, false);
+    state.volumes.set_service(service, false);
     state.copied_volumes->set_service(service, false);
   }
   for (const auto& [task, spec] : args.seed->tasks) {
-    state.volumes.task_is(task, spec, false, true);
+    state.volumes.set_task(task, spec, false, true);
     on_task(self, {task, spec, false});
-    planner.task_of_earlier_term_is(task, spec);
+    planner.set_task_of_earlier_term(task, spec);
   }
   state.volumes.seeded();
   log_homes(self);
   state.read = args.seed->read;
   state.args.seed.reset();
-  state.copied_volumes->go_on();
+  state.copied_volumes->resume();
 }
 
 // Passes a message to the part that directs volumes, and tries the waiting tasks again if it concerns any volume.
-template <class Tell>
-void tell_planner(SchedulerSelf self, const Tell& tell) {
+template <class Notify>
+void notify_planner(SchedulerSelf self, const Notify& notify) {
   VolumePlanRunner& volumes = *self->state.copied_volumes;
-  tell(volumes.planner());
+  notify(volumes.planner());
   if (volumes.planner().has_work()) queue_again(self);
-  volumes.go_on();
+  volumes.resume();
 }
 
 void follow_task_to_place(SchedulerSelf self, const TaskChanged& changed) {
-  self->state.volumes.task_is(changed.task, changed.spec, changed.removed);
-  self->state.copied_volumes->planner().task_is(changed.task, changed.spec, changed.removed);
-  self->state.copied_volumes->go_on();
+  self->state.volumes.set_task(changed.task, changed.spec, changed.removed);
+  self->state.copied_volumes->planner().set_task(changed.task, changed.spec, changed.removed);
+  self->state.copied_volumes->resume();
   log_homes(self);
   if (changed.removed || !has_begun(*changed.task)) return on_task(self, changed);
   if (changed.task->status().state() >= TASK_STARTING) queue_order(self);  // others may wait for it
 }
 
 void follow_service_to_place(SchedulerSelf self, const ServicePtr& service, bool removed) {
-  tell_planner(self, [&](auto&) { self->state.copied_volumes->set_service(service, removed); });
+  notify_planner(self, [&](auto&) { self->state.copied_volumes->set_service(service, removed); });
   queue_order(self);  // others may wait for its update, or for its removal
-  if (!self->state.volumes.service_is(service, removed)) return;
+  if (!self->state.volumes.set_service(service, removed)) return;
   log_homes(self);
   queue_again(self);
 }
@@ -397,12 +397,12 @@ void follow_for_placement(SchedulerSelf self, const FoldedChange& folded) {
     follow_service_to_place(self, *service, change.removed);
   } else if (const auto* node = std::get_if<NodePtr>(&change.state)) {
     on_node(self, change.id, change.removed ? nullptr : *node);
-    self->state.copied_volumes->go_on();
+    self->state.copied_volumes->resume();
   } else if (const auto* cluster = std::get_if<ClusterPtr>(&change.state)) {
     on_cluster(self, *cluster);
-    self->state.copied_volumes->go_on();
+    self->state.copied_volumes->resume();
   } else if (const auto* volume = std::get_if<StatePtr<ClusterVolume>>(&change.state)) {
-    tell_planner(self, [&](auto&) { self->state.copied_volumes->set_volume(*volume, change.removed); });
+    notify_planner(self, [&](auto&) { self->state.copied_volumes->set_volume(*volume, change.removed); });
     log_homes(self);
   }
 }
@@ -426,13 +426,13 @@ void on_volumes_reported(SchedulerSelf self, const VolumesReported& said) {
   };
   if (std::ranges::any_of(said.reports->volumes(), is_unknown)) queue_again(self);
   const std::int64_t now_ns = state.args.world->clock->now().ns;
-  tell_planner(self, [&](plan::VolumePlanner& it) { it.reported(said.node_id, *said.reports, now_ns); });
+  notify_planner(self, [&](plan::VolumePlanner& it) { it.reported(said.node_id, *said.reports, now_ns); });
 }
 
 void on_session_begun(SchedulerSelf self, const NodeKeepsVolumes& node) {
   self->state.sessions[node.node_id] = self->state.args.world->clock->now().ns;
   queue_order(self);
-  tell_planner(self, [&](plan::VolumePlanner&) { self->state.copied_volumes->hear(node); });
+  notify_planner(self, [&](plan::VolumePlanner&) { self->state.copied_volumes->on_node_keeps_volumes(node); });
 }
 
 SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs& args) {
@@ -454,7 +454,7 @@ SchedulerActor::behavior_type scheduler(SchedulerSelf self, const SchedulerArgs&
       [self](const Submit& submit) { take_volume_command(self->state, submit); },
       [self](const VolumeStep& step) {
         step.act();
-        self->state.copied_volumes->go_on();
+        self->state.copied_volumes->resume();
       },
   };
 }

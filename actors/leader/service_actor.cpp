@@ -67,8 +67,8 @@ struct ServiceState {
 
 using ServiceSelf = ServiceActor::stateful_pointer<ServiceState>;
 
-Origin origin_for(ServiceSelf self, const plan::Grounds& grounds) {
-  return own_origin("orchestrator", self->state.args.node_id, grounds);
+Origin origin_for(ServiceSelf self, const plan::DecisionCause& cause) {
+  return own_origin("orchestrator", self->state.args.node_id, cause);
 }
 
 void queue_reconcile(ServiceSelf self) {
@@ -190,18 +190,18 @@ void end_desire(ServiceState& state, const TaskChanged& changed) {
 
 // ---- the service itself --------------------------------------------------------------------------------------------
 
-void ask_self(ServiceSelf self, const plan::Grounds& grounds,
+void ask_self(ServiceSelf self, const plan::DecisionCause& cause,
               std::function<Result<Decision>(const Service&, const DecideContext&)> decide, Reply reply) {
-  self->state.writer->take(self, Ask<Service>{std::move(decide), origin_for(self, grounds), std::move(reply)});
+  self->state.writer->take(self, Ask<Service>{std::move(decide), origin_for(self, cause), std::move(reply)});
 }
 
 // Decides only if the nodes report at present, because the log may still show a task as running that has failed on a
 // silent node. Otherwise it is refused as unavailable, and planned again.
-void ask_self_if_reported(ServiceSelf self, std::set<std::string> node_ids, const plan::Grounds& grounds,
+void ask_self_if_reported(ServiceSelf self, std::set<std::string> node_ids, const plan::DecisionCause& cause,
                           std::function<Result<Decision>(const Service&, const DecideContext&)> decide, Reply reply) {
   if (node_ids.empty() || !self->state.args.ask_reported)
-    return ask_self(self, grounds, std::move(decide), std::move(reply));
-  Ask<Service> ask{std::move(decide), origin_for(self, grounds), std::move(reply)};
+    return ask_self(self, cause, std::move(decide), std::move(reply));
+  Ask<Service> ask{std::move(decide), origin_for(self, cause), std::move(reply)};
   auto answer = [me = ServiceActor{self}, ask = std::move(ask)](bool have_reported) mutable {
     if (!have_reported)
       ask.decide = [](const Service&, const DecideContext&) {
@@ -225,14 +225,14 @@ void create_tasks(ServiceSelf self, plan::TaskBatch batch) {
       decision.events.push_back(task::created(TaskId{random_id(context.rng)}, plan::creation_of(service, task)));
     return decision;
   };
-  ask_self(self, batch.grounds, std::move(decide),
+  ask_self(self, batch.cause, std::move(decide),
            [self](const Outcome& outcome) {  // answered on this actor's own thread
              --self->state.creations_under_way;
              look_after(self, outcome);
            });
 }
 
-void log_progress(ServiceSelf self, const UpdateStatus& status, const plan::Grounds& grounds,
+void log_progress(ServiceSelf self, const UpdateStatus& status, const plan::DecisionCause& cause,
                   std::set<std::string> reporting_nodes = {}) {
   self->state.progress_under_way = true;
   const std::uint64_t version = self->state.writer->state()->spec_version();
@@ -240,7 +240,7 @@ void log_progress(ServiceSelf self, const UpdateStatus& status, const plan::Grou
     if (service.spec_version() != version) return Decision{};  // it tells of a spec that is not the newest any more
     return service::progress(service, status);
   };
-  ask_self_if_reported(self, std::move(reporting_nodes), grounds, std::move(decide), [self](const Outcome& outcome) {
+  ask_self_if_reported(self, std::move(reporting_nodes), cause, std::move(decide), [self](const Outcome& outcome) {
     if (outcome.code() != 0 && detail_of(outcome) != Detail::node_is_silent)
       spdlog::warn("services: cannot record update progress, retrying service={} error={:?}", self->state.args.id,
                    outcome.text());
@@ -250,12 +250,12 @@ void log_progress(ServiceSelf self, const UpdateStatus& status, const plan::Grou
 }
 
 // The previous spec may want other ports and addresses than the one that failed: those leadership chooses.
-void roll_back(ServiceSelf self, const UpdateStatus& status, const plan::Grounds& grounds) {
+void roll_back(ServiceSelf self, const UpdateStatus& status, const plan::DecisionCause& cause) {
   ServiceState& state = self->state;
   state.progress_under_way = true;
   const auto reply = [me = ServiceActor{self}](const Outcome& outcome) { caf::anon_send(me, RollBackEnded{outcome}); };
   self->send(state.args.parent, RollBack{state.args.id, state.writer->state()->spec_version(), status.message(),
-                                         origin_for(self, grounds), reply});
+                                         origin_for(self, cause), reply});
 }
 
 // If there is no way back (somebody else has its port by now) the update stays where it is, and says so.
@@ -301,11 +301,11 @@ plan::CanaryWatch* watch_canary(ServiceState& state) {
   return state.watch.get();
 }
 
-void log_canary(ServiceSelf self, const Canary& next, const plan::Grounds& grounds,
+void log_canary(ServiceSelf self, const Canary& next, const plan::DecisionCause& cause,
                 std::set<std::string> reporting_nodes) {
   self->state.progress_under_way = true;
   ask_self_if_reported(
-      self, std::move(reporting_nodes), grounds,
+      self, std::move(reporting_nodes), cause,
       [next](const Service& service, const DecideContext&) { return canary::progress(service, next); },
       [self](const Outcome& outcome) {
         self->state.progress_under_way = false;
@@ -317,7 +317,7 @@ void on_traffic(ServiceSelf self, const TrafficCounted& counted) {
   ServiceState& state = self->state;
   plan::CanaryWatch* watch = watch_canary(state);
   if (watch == nullptr) return;
-  watch->hear(counted.node_name);
+  watch->on_report(counted.node_name);
   for (const TaskTraffic& traffic : counted.tasks)
     if (const auto member = state.tasks.find(traffic.task_id()); member != state.tasks.end())
       watch->count(*state.writer->state(), {member->second.task.get(), member->second.spec.get()}, traffic);
@@ -378,11 +378,11 @@ void carry_out(ServiceSelf self, plan::ReconcilePlan plan) {
   for (const plan::DesiredChange& change : plan.desired_changes) desire(self, change);
   if (plan.progress && !self->state.progress_under_way) {
     if (plan.roll_back)
-      roll_back(self, *plan.progress, plan.progress_grounds);
+      roll_back(self, *plan.progress, plan.progress_cause);
     else
-      log_progress(self, *plan.progress, plan.progress_grounds, plan.needs_reports_of);
+      log_progress(self, *plan.progress, plan.progress_cause, plan.needs_reports_of);
   }
-  if (plan.canary) log_canary(self, *plan.canary, plan.progress_grounds, plan.needs_reports_of);
+  if (plan.canary) log_canary(self, *plan.canary, plan.progress_cause, plan.needs_reports_of);
   run_on_schedule(self, plan.job_due_at_ns);
 }
 

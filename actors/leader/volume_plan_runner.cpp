@@ -57,7 +57,7 @@ Reply VolumePlanRunner::on_own_thread(std::function<void(const Outcome&)> act) c
   };
 }
 
-void VolumePlanRunner::go_on() {
+void VolumePlanRunner::resume() {
   if ((!planner_.has_work() && !places_.has_work()) || std::exchange(is_queued_, true)) return;
   parts_.after(kVolumeChangesGather, {[this] {
                  is_queued_ = false;
@@ -67,24 +67,24 @@ void VolumePlanRunner::go_on() {
                }});
 }
 
-void VolumePlanRunner::cluster_is(const ClusterPtr& cluster) {
-  planner_.cluster_is(cluster);
+void VolumePlanRunner::set_cluster(const ClusterPtr& cluster) {
+  planner_.set_cluster(cluster);
   places_.on_cluster();
   const bool needs_secret = settings::is_on(cluster->spec(), settings::kBackupSecret) || cluster->has_backup();
   if (needs_secret) read_secret();
 }
 
 void VolumePlanRunner::set_service(const ServicePtr& service, bool removed) {
-  planner_.service_is(service, removed);
+  planner_.set_service(service, removed);
   places_.on_service(service, removed);
 }
 
 void VolumePlanRunner::set_volume(const plan::ClusterVolumePtr& volume, bool removed) {
-  planner_.volume_is(volume, removed, now_ns());
+  planner_.set_volume(volume, removed, now_ns());
   places_.on_volume(volume->spec().name());
 }
 
-void VolumePlanRunner::hear(const NodeKeepsVolumes& node) {
+void VolumePlanRunner::on_node_keeps_volumes(const NodeKeepsVolumes& node) {
   agents_[node.node_id] = node.to_agent;
   planner_.node_keeps(node.node_id, node.to_agent != nullptr);
 }
@@ -99,7 +99,7 @@ void VolumePlanRunner::stop(const plan::VolumeStop& stop) const {
   caf::anon_send(parts_.leadership,
                  AskTask{stop.task->service_id(),
                          stop.task->id(),
-                         {decide, own_origin("orchestrator", parts_.node_id, stop.grounds), on_own_thread(again)}});
+                         {decide, own_origin("orchestrator", parts_.node_id, stop.cause), on_own_thread(again)}});
 }
 
 void VolumePlanRunner::ask(const plan::VolumeProposal& proposal, Origin origin, const Reply& reply) const {
@@ -128,7 +128,7 @@ void VolumePlanRunner::create(const plan::VolumeCreation& creation) {
                   parts_.on_change();
                 })};
   auto cause = std::make_shared<Origin>();
-  cause->set_cause_index(creation.cause);
+  cause->set_cause_index(creation.cause_index);
   submit.of_revert = std::move(cause);
   caf::anon_send(parts_.leadership, std::move(submit));
 }
@@ -144,7 +144,7 @@ void VolumePlanRunner::read_stack(const plan::StackToRead& wanted) {
           if (!plan::ended(*task)) tasks.push_back({task, view.spec_of(*task)});
     caf::anon_send(self, VolumeStep{[this, name = wanted.volume, tasks, index = view.index().value()] {
                      reading_.erase(name);
-                     planner_.stack_is(name, tasks, index);
+                     planner_.set_stack(name, tasks, index);
                    }});
   };
   parts_.after(kReadStackAgain, {[this, reader] { parts_.read(reader); }});
@@ -160,7 +160,7 @@ void VolumePlanRunner::read_secret() {
           if (std::exchange(secret_seen_, name + " " + digest) == name + " " + digest) return;
           const Refusal missing = name == settings::kOff ? invalid("the setting backup.secret is off")
                                                          : Refusal{Errc::not_found, "there is no secret " + name};
-          planner_.secret_is(digest.empty() ? missing : parts_.world->payload(digest));
+          planner_.set_secret(digest.empty() ? missing : parts_.world->payload(digest));
         }});
   });
   if (name == settings::kOff || std::exchange(watches_secret_, true)) return;
@@ -196,8 +196,8 @@ void VolumePlanRunner::carry_out() {
   for (const plan::VolumeProposal& proposal : plan.proposals) {
     const plan::VolumeDecision& decision = proposal.decision;
     ask(proposal,
-        decision.grounds.kind != Cause::UNKNOWN ? own_origin("volumes", parts_.node_id, decision.grounds)
-                                                : own_origin("volumes", parts_.node_id, decision.cause),
+        decision.cause.kind != Cause::UNKNOWN ? own_origin("volumes", parts_.node_id, decision.cause)
+                                              : own_origin("volumes", parts_.node_id, decision.cause_index),
         on_own_thread([this, proposal](const Outcome& outcome) {
           if (outcome.code() == 0) warn_of_loss(proposal);
           planner_.answered(proposal.name, has_moved_on(outcome) ? "" : outcome.text(), now_ns());

@@ -29,15 +29,15 @@ class VolumePlanRunner {
  public:
   VolumePlanRunner(VolumePlanRunnerParts parts, const plan::Placer& placer, plan::VolumeHomes& plain);
 
-  // Call go_on() after telling it anything.
+  // Call resume() after telling it anything.
   plan::VolumePlanner& planner() { return planner_; }
   plan::VolumePlacePublisher& places() { return places_; }
-  void go_on();
+  void resume();
 
-  void cluster_is(const ClusterPtr& cluster);
+  void set_cluster(const ClusterPtr& cluster);
   void set_service(const ServicePtr& service, bool removed);
   void set_volume(const plan::ClusterVolumePtr& volume, bool removed);
-  void hear(const NodeKeepsVolumes& node);
+  void on_node_keeps_volumes(const NodeKeepsVolumes& node);
   void submit(const Submit& submit, int tries = 0);
   void stop(const plan::VolumeStop& stop) const;
 

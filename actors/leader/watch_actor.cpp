@@ -79,7 +79,7 @@ void on_node(WatchSelf self, const NodeStands& node) {
   WatchState& state = self->state;
   if (node.listener) {
     state.listeners[node.node_id] = {node.session, node.listener, node.now.attends};
-    state.watch->node_is(node.node_id, node.now);
+    state.watch->set_node(node.node_id, node.now);
     if (node.now.attends) note_arrival(self, node.node_id);
   } else {
     state.watch->node_gone(node.node_id);

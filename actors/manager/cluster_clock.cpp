@@ -55,7 +55,7 @@ std::vector<raft::Message> ClusterClock::stamp(std::vector<raft::Message> outgoi
   return outgoing;
 }
 
-void ClusterClock::hear(const RaftMessage& message, raft::Raft& raft) {
+void ClusterClock::on_message(const RaftMessage& message, raft::Raft& raft) {
   const bool leads = raft.role() == raft::Role::leader;
   if (leads && !message.has_heartbeat_reply()) return;  // these come often enough, and appends are many
   const plan::ClockReading reading = read();

@@ -29,7 +29,7 @@ class ClusterClock final : public Clock {
   ClockJump jump_before(WallTime reading) const;  // `reading`: what now() has just returned
 
   std::vector<raft::Message> stamp(std::vector<raft::Message> outgoing) const;
-  void hear(const RaftMessage& message, raft::Raft& raft);  // before Raft takes it
+  void on_message(const RaftMessage& message, raft::Raft& raft);  // before Raft takes it
   void begin_leading(const raft::Raft& raft);
   // May propose a step and open the next term, whose actors start from the state with the new time.
   void tick(raft::Raft& raft, const ReachLevel& reach_level);

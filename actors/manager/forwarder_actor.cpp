@@ -117,7 +117,7 @@ void take_forwarded(ForwarderSelf self, const Submit& submit) {
 }
 
 // The caller reads here next: it must see what it did. What was done here is folded already.
-void tell(ForwarderSelf self, const PendingCommand& command, const Outcome& outcome) {
+void notify(ForwarderSelf self, const PendingCommand& command, const Outcome& outcome) {
   const Submit& submit = command.submit;
   if (!submit.reply) return;
   if (command.with == self->state.args.node_id || outcome.code() != 0) return submit.reply(outcome);
@@ -136,7 +136,7 @@ void on_answer(ForwarderSelf self, const CommandAnswered& answered) {
     command.with.clear();
     return look_again_in(self, kLeaderWait);
   }
-  tell(self, command, answered.outcome);
+  notify(self, command, answered.outcome);
   self->state.pending.erase(found);
 }
 

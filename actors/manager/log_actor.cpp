@@ -111,7 +111,7 @@ void follow_trouble(LogSelf self) {
   state.trouble = now;
   if (!state.raft->trouble().empty()) spdlog::error("log: this manager cannot follow the leader reason={:?}", now);
   self->send(state.args.view, Stalled{now});
-  state.heard.own_trouble_is(state.args.raft.id, now);
+  state.heard.set_own_trouble(state.args.raft.id, now);
   publish(self);
 }
 
@@ -313,7 +313,7 @@ void on_messages(LogSelf self, const FromPeers& told) {
     const std::string from = message.from();
     state.heard.note(message.head);
     if (state.catch_up->take(message.head, state.raft->leader())) continue;
-    state.args.clock->hear(message.head, *state.raft);
+    state.args.clock->on_message(message.head, *state.raft);
     if (const Result<void> taken = state.raft->step(std::move(message)); !taken && state.trouble.empty())
       spdlog::warn("raft: message dropped from={} reason={:?}", from, taken.refusal().text);
   }

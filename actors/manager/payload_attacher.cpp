@@ -78,11 +78,11 @@ std::vector<raft::Message> PayloadAttacher::seal(std::vector<raft::Message> mess
   out.reserve(messages.size());
   for (raft::Message& message : messages) {
     if (message.head.has_append_request() && !add_payloads(message)) continue;
-    if (message.head.has_heartbeat()) heard.tell(*message.head.mutable_heartbeat());
+    if (message.head.has_heartbeat()) heard.notify(*message.head.mutable_heartbeat());
     if (message.head.has_heartbeat_reply()) {
       message.head.mutable_heartbeat_reply()->set_log_level(log_level_);
       message.head.mutable_heartbeat_reply()->set_trouble(trouble);
-      heard.tell(*message.head.mutable_heartbeat_reply());
+      heard.notify(*message.head.mutable_heartbeat_reply());
     }
     out.push_back(std::move(message));
   }

@@ -43,7 +43,7 @@ void PeerHealth::hung_up(const std::string& peer) {
   gone_.insert(peer);
 }
 
-void PeerHealth::own_trouble_is(const std::string& id, const std::string& why) {
+void PeerHealth::set_own_trouble(const std::string& id, const std::string& why) {
   own_trouble_ = why;
   why.empty() ? void(troubles_.erase(id)) : void(troubles_[id] = why);
 }
@@ -53,7 +53,7 @@ void PeerHealth::set_own_warning(const std::string& code, const std::string& why
   why.empty() ? void(own_warnings_.erase(code)) : void(own_warnings_[code] = bounded_text(why, kWarningBytesMax));
 }
 
-void PeerHealth::tell(RaftHeartbeatReply& reply) const {
+void PeerHealth::notify(RaftHeartbeatReply& reply) const {
   for (const auto& [code, why] : own_warnings_) {
     PeerWarning& warning = *reply.add_warnings();
     warning.set_code(code);
@@ -67,7 +67,7 @@ void PeerHealth::tick(const raft::Raft& raft) {
   ++now_;
   leaderless_ticks_ = raft.leader().empty() ? leaderless_ticks_ + 1 : 0;
   if (raft.role() != raft::Role::leader) return;
-  own_trouble_is(raft.id(), own_trouble_);
+  set_own_trouble(raft.id(), own_trouble_);
   silent_.clear();
   for (const RaftPeer& peer : raft.membership().peers()) {
     if (peer.id() == raft.id()) continue;
@@ -78,7 +78,7 @@ void PeerHealth::tick(const raft::Raft& raft) {
   }
 }
 
-void PeerHealth::tell(RaftHeartbeat& heartbeat) const {
+void PeerHealth::notify(RaftHeartbeat& heartbeat) const {
   for (const std::string& peer : silent_) heartbeat.add_silent(peer);
   for (const auto& [peer, why] : troubles_) {
     PeerTrouble& trouble = *heartbeat.add_troubled();

@@ -21,10 +21,10 @@ class PeerHealth {
   void note(const RaftMessage& message);
   void hung_up(const std::string& peer);  // missed until it is heard of again
   void tick(const raft::Raft& raft);
-  void tell(RaftHeartbeat& heartbeat) const;                              // a leader's: who is silent or in trouble
-  void own_trouble_is(const std::string& id, const std::string& why);     // `id`: this manager's. Empty: it can write
+  void notify(RaftHeartbeat& heartbeat) const;                            // a leader's: who is silent or in trouble
+  void set_own_trouble(const std::string& id, const std::string& why);    // `id`: this manager's. Empty: it can write
   void set_own_warning(const std::string& code, const std::string& why);  // empty: it has ended
-  void tell(RaftHeartbeatReply& reply) const;                             // a follower's: its warnings
+  void notify(RaftHeartbeatReply& reply) const;                           // a follower's: its warnings
 
   bool hopeless() const { return leaderless_ticks_ > kHopeTicks; }
   Refusal no_leader() const;  // names this manager's own trouble, if it has any

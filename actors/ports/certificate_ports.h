@@ -15,27 +15,27 @@
 
 namespace skein {
 
-struct SitePem {
+struct RouteCertificatePem {
   std::string pem;            // the chain from the leaf upwards, then the private key
   CertificateFacts facts;     // without source, origin and content
   bool lacks_issuer = false;  // the text had no certificate that has signed the leaf
 };
-struct SiteRoot {
+struct RouteRootCa {
   std::string cert_pem;
   std::string key_pem;
   std::int64_t not_after_ns = 0;
 };
 
 // Each call takes a few milliseconds and does no I/O. Threads: any.
-class SiteCrypto {
+class CertificateCrypto {
  public:
-  virtual ~SiteCrypto() = default;
+  virtual ~CertificateCrypto() = default;
   virtual Result<std::string> make_key() const = 0;                                 // ECDSA P-256
   virtual Result<std::string> thumbprint_of(const std::string& key_pem) const = 0;  // RFC 7638, base64url
-  virtual Result<SiteRoot> make_root(const std::string& cluster_id, WallTime now) const = 0;
-  virtual Result<SitePem> sign(const SiteRoot& root, const std::string& host, WallTime now) const = 0;
+  virtual Result<RouteRootCa> make_root(const std::string& cluster_id, WallTime now) const = 0;
+  virtual Result<RouteCertificatePem> sign(const RouteRootCa& root, const std::string& host, WallTime now) const = 0;
   // Reads a key and its chain, in any order. Refused (invalid), with the cause: they cannot serve `host` at `now`.
-  virtual Result<SitePem> read(const std::string& text, const std::string& host, WallTime now) const = 0;
+  virtual Result<RouteCertificatePem> read(const std::string& text, const std::string& host, WallTime now) const = 0;
 };
 
 struct AcmeLogin {
@@ -122,7 +122,7 @@ class AcmePort {
 };
 
 struct CertificatePorts {
-  std::shared_ptr<const SiteCrypto> crypto;
+  std::shared_ptr<const CertificateCrypto> crypto;
   std::shared_ptr<AcmePort> acme;
 };
 

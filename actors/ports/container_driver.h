@@ -41,7 +41,7 @@ class ContainerDriver {
  public:
   virtual ~ContainerDriver() = default;
   virtual void run(const std::string& key, const ContainerStep& step, std::function<void(StepResult)> done) = 0;
-  // As Executor::exec_health() and Executor::health_is().
+  // As Executor::exec_health() and Executor::set_health().
   virtual void check_health(const std::string& key, const HealthConfig& check,
                             std::function<void(Result<int>)> done) = 0;
   virtual void show_health(const std::string& key, Health health, std::uint64_t failing) = 0;

@@ -106,7 +106,7 @@ class Executor {
   virtual void exec_health(const TaskId& task, std::vector<std::string> argv, std::int64_t timeout_ms,
                            std::function<void(Result<int>)> done) = 0;
   // What the checks have come to, for who looks at the container. `failing`: bad answers in a row.
-  virtual void health_is(const TaskId&, Health, std::uint64_t /*failing*/) {}
+  virtual void set_health(const TaskId&, Health, std::uint64_t /*failing*/) {}
 
   // `told` is called once for each exit of a started or recovered container. It replaces the previous callback.
   virtual void on_exit(std::function<void(ContainerExit)> told) = 0;

@@ -25,7 +25,9 @@ bool can_be_erased(const Record& record) {
 bool erase_values(ServiceSpec& spec, std::uint64_t by, ValueEdition edition) {
   if (has_erased_values(spec) && spec.erased_by() <= by) return false;
   spec.set_erased_by(by);
-  const auto erase = [](const ValuePlace& place) { place.text.replace(place.from, std::string::npos, kErasedValue); };
+  const auto erase = [](const ValueLocation& place) {
+    place.text.replace(place.from, std::string::npos, kErasedValue);
+  };
   visit_values(spec, erase, edition);
   return true;
 }

@@ -173,7 +173,7 @@ void visit_values(google::protobuf::Message& message, const ValueVisitor& visit,
 
 std::size_t count_values(const google::protobuf::Message& message, ValueEdition edition) {
   std::size_t count = 0;
-  const ValueVisitor counter = [&count](const ValuePlace&) { ++count; };
+  const ValueVisitor counter = [&count](const ValueLocation&) { ++count; };
   if (edition == ValueEdition::first) {
     const std::unique_ptr<google::protobuf::Message> copy{message.New()};
     copy->CopyFrom(message);

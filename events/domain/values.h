@@ -26,12 +26,12 @@ inline constexpr std::uint32_t kValuesByFieldLevel = 3;  // events/store/log_lev
 inline constexpr std::string_view kErasedValue = "erased";
 
 // The value is `text` from `from` on. Values with different owners or names have different digests.
-struct ValuePlace {
+struct ValueLocation {
   std::string_view owner, name;  // of the service, and of the variable, label or option; may be empty
   std::string& text;
   std::size_t from = 0;
 };
-using ValueVisitor = std::function<void(const ValuePlace&)>;
+using ValueVisitor = std::function<void(const ValueLocation&)>;
 
 // Of a Record, a Snapshot, an Outcome, or a part of one. By field, what has been erased is no value any more.
 void visit_values(google::protobuf::Message& message, const ValueVisitor& visit,

@@ -1,7 +1,7 @@
 // Checks a claim (events/proto/proof.proto) without the log that it is about.
 //
 // A valid claim proves that each record is in the tree whose head it contains, and that a majority of the managers has
-// signed that head. The claim itself says which keys are the managers', so this alone convinces no stranger. A reader
+// signed that head. The claim itself says which keys are the managers', so this alone convinces no outsider. A reader
 // who has kept an earlier head can check more: that the tree extends the earlier one, and that more than half of its
 // signers have signed this one, too. Pure; any thread. Errors: invalid: not a claim, or damaged; conflict: a record,
 // signature or head does not match; failed_precondition: it cannot be compared with the reader's heads.

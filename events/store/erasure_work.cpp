@@ -86,11 +86,11 @@ Result<void> ErasureWork::step() {
   if (stage_ == Stage::records) return erase_records();
   if (stage_ == Stage::snapshots) return erase_in_next_snapshot();
   if (stage_ == Stage::states) return erase_in_next_states();
-  if (stage_ == Stage::scrub_log) return go_on(log_.scrub(), segments_ != nullptr ? Stage::scrub_states : Stage::done);
-  return go_on(segments_->scrub(), Stage::done);
+  if (stage_ == Stage::scrub_log) return resume(log_.scrub(), segments_ != nullptr ? Stage::scrub_states : Stage::done);
+  return resume(segments_->scrub(), Stage::done);
 }
 
-Result<void> ErasureWork::go_on(const Result<void>& outcome, Stage next_stage) {
+Result<void> ErasureWork::resume(const Result<void>& outcome, Stage next_stage) {
   if (!outcome) return outcome;
   stage_ = next_stage;
   next_ = {};
@@ -100,7 +100,7 @@ Result<void> ErasureWork::go_on(const Result<void>& outcome, Stage next_stage) {
 Result<void> ErasureWork::erase_records() {
   if (records_.empty() && taken_ < erasures_.size()) return take_next_erasure();
   if (records_.empty())
-    return go_on({}, changes_states_ || unknown_ != LogIndex{} ? Stage::snapshots : Stage::scrub_log);
+    return resume({}, changes_states_ || unknown_ != LogIndex{} ? Stage::snapshots : Stage::scrub_log);
   const std::size_t count = std::min(records_.size(), kErasedInOneCommit);
   if (auto erased = log_.erase_records(std::span{records_}.last(count), erasures_[taken_ - 1]); !erased) return erased;
   records_.resize(records_.size() - count);
@@ -138,9 +138,9 @@ Result<void> ErasureWork::erase_in_next_snapshot() {
   if (!all) return all.refusal();
   const auto found = std::ranges::lower_bound(*all, next_);
   if (found == all->end() || *found >= erasures_.back()) {
-    if (segments_ == nullptr) return go_on({}, Stage::scrub_log);
+    if (segments_ == nullptr) return resume({}, Stage::scrub_log);
     if (auto set = segments_->edit_new_states(erasing_edit(erased_, erasures_.back())); !set) return set;
-    return go_on(segments_->drop_states_before(unknown_), Stage::states);
+    return resume(segments_->drop_states_before(unknown_), Stage::states);
   }
   if (*found < unknown_) return log_.drop_snapshot(*found);
   const Result<std::shared_ptr<const Snapshot>> stored = log_.snapshot_before(*found);
@@ -157,7 +157,7 @@ Result<void> ErasureWork::erase_in_next_states() {
   const Result<LogIndex> reached = segments_->edit_states(next_, erasures_.back());
   if (!reached) return reached.refusal();
   next_ = *reached;
-  return next_ < erasures_.back() ? Result<void>{} : go_on({}, Stage::scrub_log);
+  return next_ < erasures_.back() ? Result<void>{} : resume({}, Stage::scrub_log);
 }
 
 }  // namespace skein

@@ -45,7 +45,7 @@ class ErasureWork {
   Result<void> take_next_erasure();
   Result<void> erase_in_next_snapshot();
   Result<void> erase_in_next_states();
-  Result<void> go_on(const Result<void>& outcome, Stage next_stage);
+  Result<void> resume(const Result<void>& outcome, Stage next_stage);
 
   EventLog& log_;
   SegmentStore* const segments_;

@@ -19,7 +19,7 @@ constexpr std::size_t kValueDigestBytes = 8;
 constexpr std::size_t kValueSaltBytes = 16;
 constexpr std::string_view kDigestMark = "hidden:";
 
-std::string value_digest(const ValuePlace& place, std::string_view key) {
+std::string value_digest(const ValueLocation& place, std::string_view key) {
   std::string input = std::to_string(place.owner.size()) + " " + std::to_string(place.name.size()) + " ";
   input.append(place.owner).append(place.name).append(place.text, place.from);
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
@@ -28,12 +28,12 @@ std::string value_digest(const ValuePlace& place, std::string_view key) {
   return {reinterpret_cast<const char*>(digest.data()), kValueDigestBytes};
 }
 
-void replace_value(const ValuePlace& place, std::string_view digest) {
+void replace_value(const ValueLocation& place, std::string_view digest) {
   place.text.replace(place.from, std::string::npos, digest.empty() ? "hidden" : std::string{kDigestMark} + hex(digest));
 }
 
 ValueVisitor hiding_with(std::string_view key) {
-  return [key](const ValuePlace& place) { replace_value(place, key.empty() ? "" : value_digest(place, key)); };
+  return [key](const ValueLocation& place) { replace_value(place, key.empty() ? "" : value_digest(place, key)); };
 }
 
 }  // namespace
@@ -41,7 +41,7 @@ ValueVisitor hiding_with(std::string_view key) {
 void hide_values(Record& record, std::string_view key) {
   const bool has_digests = is_erased(record);  // for the values of its edition
   if (!has_digests) record.clear_hidden();
-  visit_values(record, [has_digests, hide = hiding_with(key)](const ValuePlace& place) {
+  visit_values(record, [has_digests, hide = hiding_with(key)](const ValueLocation& place) {
     if (!has_digests || !std::string_view{place.text}.substr(place.from).starts_with(kDigestMark)) hide(place);
   });
 }
@@ -63,13 +63,13 @@ void add_value_digests(Record& record, std::string_view key, Rng& rng, ValueEdit
   hidden.mutable_salt()->resize(kValueSaltBytes);
   rng.fill(std::as_writable_bytes(std::span{*hidden.mutable_salt()}));
   visit_values(
-      record, [&](const ValuePlace& place) { *hidden.mutable_digests() += value_digest(place, key); }, edition);
+      record, [&](const ValueLocation& place) { *hidden.mutable_digests() += value_digest(place, key); }, edition);
   *record.mutable_hidden() = std::move(hidden);
 }
 
 void replace_by_logged_digests(Record& record) {
   std::string_view digests = record.hidden().digests();
-  const auto replace = [&digests](const ValuePlace& place) {
+  const auto replace = [&digests](const ValueLocation& place) {
     const std::string_view digest = digests.substr(0, kValueDigestBytes);
     digests.remove_prefix(digest.size());
     replace_value(place, digest);

@@ -172,7 +172,7 @@ void Fold::fold_service(const Event& event) {
   const bool was_there = tables_.services().contains(event.id());
   fold_object(Aggregate::service, event);
   if (const ServicePtr after = tables_.services().get(event.id())) {
-    tables_.specs.service_is(*after);
+    tables_.specs.set_service(*after);
   } else if (was_there) {
     tables_.specs.service_gone(event.id());
     tables_.images.service_gone(event.id());

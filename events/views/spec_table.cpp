@@ -26,7 +26,7 @@ bool same_endpoint(const SpecVersion& spec, const Service& service) {
 
 }  // namespace
 
-void SpecTable::service_is(const Service& service) {
+void SpecTable::set_service(const Service& service) {
   ServiceSpecs& specs = services_[service.id()];
   if (specs.current != service.spec_version() || specs.previous != service.previous_spec_version()) {
     specs.current = service.spec_version();

@@ -21,7 +21,7 @@ namespace skein {
 
 class SpecTable {
  public:
-  void service_is(const Service& service);  // after every change of a service
+  void set_service(const Service& service);  // after every change of a service
   void service_gone(const std::string& service_id);
   void task_born(const Task& task);  // CHECKs that its spec is here; a task without a service has none
   void tasks_born(std::string_view service_id, std::uint64_t version, std::uint64_t count);

@@ -123,7 +123,7 @@ class Assembly {
     for (const ServicePtr& service : tables_.services().all()) {
       restore_spec(service->id(), service->spec_version());
       restore_spec(service->id(), service->previous_spec_version());
-      tables_.specs.service_is(*service);
+      tables_.specs.set_service(*service);
     }
     for (const auto& [version, tasks] : born_with_) {
       restore_spec(version.first, version.second);

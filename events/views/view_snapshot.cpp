@@ -32,7 +32,7 @@ void read_aggregates(const Snapshot& snapshot, ViewTables& tables) {
 
 void read_specs_and_tasks(const Snapshot& snapshot, ViewTables& tables) {
   for (const SpecVersion& spec : snapshot.specs()) tables.specs.restore(spec);
-  for (const Service& service : snapshot.services()) tables.specs.service_is(service);
+  for (const Service& service : snapshot.services()) tables.specs.set_service(service);
   for (const Task& task : snapshot.tasks()) {
     tables.specs.task_born(task);
     tables.tasks.add(task);

@@ -157,7 +157,7 @@ Result<void> Ipvs::edit(const VirtualServices& fresh, const std::set<VirtualServ
 }
 
 Result<void> Ipvs::adapt(const VirtualService& service, const Weights& wanted, const Weights& seen) {
-  const auto tell = [&](int command, const Backend& backend, std::uint32_t weight) {
+  const auto notify = [&](int command, const Backend& backend, std::uint32_t weight) {
     Message message = this->message(command, 0);
     put_service(message, service, false);
     put_backend(message, backend, weight);
@@ -165,12 +165,12 @@ Result<void> Ipvs::adapt(const VirtualService& service, const Weights& wanted, c
   };
   for (const auto& [backend, weight] : seen) {
     if (wanted.contains(backend)) continue;
-    if (auto done = tell(IPVS_CMD_DEL_DEST, backend, 0); !done) return done;
+    if (auto done = notify(IPVS_CMD_DEL_DEST, backend, 0); !done) return done;
   }
   for (const auto& [backend, weight] : wanted) {
     const auto have = seen.find(backend);
     if (have != seen.end() && have->second == weight) continue;
-    if (auto done = tell(have == seen.end() ? IPVS_CMD_NEW_DEST : IPVS_CMD_SET_DEST, backend, weight); !done)
+    if (auto done = notify(have == seen.end() ? IPVS_CMD_NEW_DEST : IPVS_CMD_SET_DEST, backend, weight); !done)
       return done;
   }
   return {};

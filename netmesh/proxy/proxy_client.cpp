@@ -43,7 +43,7 @@ void kill_peer(const UniqueFd& connection) {
 }
 
 // Returns when the proxy has stopped listening.
-void tell_to_retire(const UniqueFd& connection) {
+void ask_to_retire(const UniqueFd& connection) {
   ProxyMessage message;
   message.set_retire(true);
   if (send_frame(connection.get(), message)) static_cast<void>(receive_frame(connection.get()));
@@ -97,7 +97,7 @@ void ProxyClient::adopt() {
     if (passed && is_usable) passed = send(frame);
   }
   if (passed && sync()) spdlog::info("mesh: network proxy replaced; the former one ends with its last connection");
-  tell_to_retire(found->connection);
+  ask_to_retire(found->connection);
 }
 
 Result<void> ProxyClient::start() {
@@ -173,7 +173,7 @@ void ProxyClient::give_up(const Refusal& why) {
 
 void ProxyClient::retire() {
   if (!connection_) return;
-  tell_to_retire(connection_);
+  ask_to_retire(connection_);
   use({});
 }
 

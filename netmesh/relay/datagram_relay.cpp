@@ -97,12 +97,12 @@ void DatagramRelay::close(int port) {
   loop_.forget(port);
 }
 
-void DatagramRelay::drop_strangers(int port) {
+void DatagramRelay::drop_stale_clients(int port) {
   const std::vector<Backend>& tasks = ports_.at(port)->all;
-  const auto is_stranger = [&](const Client& one) {
+  const auto is_stale = [&](const Client& one) {
     return one.port == port && std::find(tasks.begin(), tasks.end(), one.task) == tasks.end();
   };
-  for (auto at = clients_.begin(); at != clients_.end();) at = is_stranger(*at) ? forget(at) : std::next(at);
+  for (auto at = clients_.begin(); at != clients_.end();) at = is_stale(*at) ? forget(at) : std::next(at);
 }
 
 void DatagramRelay::on_packets(int port) {

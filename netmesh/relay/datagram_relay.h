@@ -26,7 +26,7 @@ class DatagramRelay {
 
   void open(int port, RelayTargetsPtr targets);  // takes ownership of the socket
   void close(int port);
-  void drop_strangers(int port);  // forgets clients whose tasks are no longer targets of the port
+  void drop_stale_clients(int port);  // forgets clients whose tasks are no longer targets of the port
 
  private:
   struct Client;

@@ -19,7 +19,7 @@ void PortRelay::open(const PortKey& key, int socket, const std::vector<Backend>&
 void PortRelay::change(const PortKey& key, const std::vector<Backend>& backends) {
   loop_.post_and_wait([this, socket = sockets_.at(key), backends, is_stream = key.protocol == PortConfig::TCP] {
     targets_.at(socket)->all = backends;
-    if (!is_stream) datagrams_.drop_strangers(socket);
+    if (!is_stream) datagrams_.drop_stale_clients(socket);
   });
 }
 

@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::chrono::seconds kAnswerTime{10};
 constexpr std::chrono::seconds kDroppedEvery{1};  // between reports that have nothing but a count
-constexpr std::int64_t kStrangerAgainAfter_ns = 60'000'000'000;
+constexpr std::int64_t kUnauthenticatedAgainAfter_ns = 60'000'000'000;
 constexpr std::int64_t kReaderAgainAfter_ns = 3'600'000'000'000;
 constexpr std::size_t kReadersMax = 4096;
 
@@ -139,21 +139,22 @@ void AccessLog::note_repeated(const Caller& caller, NodeAccess access) {
   note(caller, std::move(access), AccessKind::read);
 }
 
-// Those beyond the budget are counted in the next access of a stranger: a count of its own would be a record, too.
-void AccessLog::note_stranger(const std::string& address, NodeAccess access) {
+// Those beyond the budget are counted in the next access of an unauthenticated client: a count of its own would be a
+// record, too.
+void AccessLog::note_unauthenticated(const std::string& address, NodeAccess access) {
   if (level_ == AccessLevel::off) return;
   const std::int64_t now_ns = steady_now_ns();
   const std::string key = access.access().action() + " " + address;
   const MutexLock lock{mutex_};
-  std::erase_if(strangers_noted_,
-                [now_ns](const auto& each) { return now_ns - each.second >= kStrangerAgainAfter_ns; });
-  if (strangers_noted_.contains(key)) return;
-  if (strangers_dropped_ > 0)
-    access.mutable_access()->add_options(fmt::format("refusals of other addresses={}", strangers_dropped_));
-  ++strangers_dropped_;
-  if (!enqueue({"client at " + address, "TLS"}, std::move(access), strangers_)) return;
-  strangers_dropped_ = 0;
-  strangers_noted_.emplace(key, now_ns);
+  std::erase_if(unauthenticated_noted_,
+                [now_ns](const auto& each) { return now_ns - each.second >= kUnauthenticatedAgainAfter_ns; });
+  if (unauthenticated_noted_.contains(key)) return;
+  if (unauthenticated_dropped_ > 0)
+    access.mutable_access()->add_options(fmt::format("refusals of other addresses={}", unauthenticated_dropped_));
+  ++unauthenticated_dropped_;
+  if (!enqueue({"client at " + address, "TLS"}, std::move(access), unauthenticated_)) return;
+  unauthenticated_dropped_ = 0;
+  unauthenticated_noted_.emplace(key, now_ns);
   schedule();
 }
 

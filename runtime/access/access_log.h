@@ -3,9 +3,9 @@
 // note() only puts it into a queue. A job sends what has gathered, one caller's accesses at a time, and sends the
 // same report again until the log has it. Outside of a swarm each access is a line of the daemon's log instead. So is
 // what could not be sent when the daemon stops.
-// Changes, reads, refusals and strangers each have a budget of their own, so that nobody displaces the record of a
-// change by asking for something else. Beyond it, and beyond kWaitingMax that wait for a leader, accesses are counted
-// and not kept: the log says how many.
+// Changes, reads, refusals and unauthenticated clients each have a budget of their own, so that nobody displaces the
+// record of a change by asking for something else. Beyond it, and beyond kWaitingMax that wait for a leader, accesses
+// are counted and not kept: the log says how many.
 // Threads: any.
 #pragma once
 #include <atomic>
@@ -34,7 +34,7 @@ enum class AccessKind : unsigned char { change, read };
 class AccessLog final : public AccessFeed {
  public:
   static constexpr std::int64_t kBurst = 1000, kPerSecond = 50, kRefusalsPerSecond = 10;
-  static constexpr std::int64_t kStrangersBurst = 100, kStrangerEverySeconds = 10;
+  static constexpr std::int64_t kUnauthenticatedBurst = 100, kUnauthenticatedEverySeconds = 10;
   static constexpr std::size_t kWaitingMax = 10'000;
 
   explicit AccessLog(const Clock& clock) : clock_{clock} {}
@@ -48,7 +48,7 @@ class AccessLog final : public AccessFeed {
   void note(const Caller& caller, NodeAccess access, AccessKind kind = AccessKind::change);
   // A client that was refused and is known only by its address. Once a minute for each address and action; nothing
   // that the client has sent is kept.
-  void note_stranger(const std::string& address, NodeAccess access);
+  void note_unauthenticated(const std::string& address, NodeAccess access);
   // A reader of the console, the catalog or the metrics (`action`). Once an hour for each reader and action.
   void note_reader(const Caller& caller, const std::string& action);
   // What a client repeats by itself. Once a minute for each caller, action and object.
@@ -97,11 +97,12 @@ class AccessLog final : public AccessFeed {
   plan::TokenBucket changes_ GUARDED_BY(mutex_){kBurst, 1'000'000'000 / kPerSecond};
   plan::TokenBucket reads_ GUARDED_BY(mutex_){kBurst, 1'000'000'000 / kPerSecond};
   plan::TokenBucket refusals_ GUARDED_BY(mutex_){kBurst, 1'000'000'000 / kRefusalsPerSecond};
-  plan::TokenBucket strangers_ GUARDED_BY(mutex_){kStrangersBurst, 1'000'000'000 * kStrangerEverySeconds};
-  SeenAt readers_noted_ GUARDED_BY(mutex_);                 // by action and principal
-  SeenAt repeated_noted_ GUARDED_BY(mutex_);                // by action, object and principal
-  SeenAt strangers_noted_ GUARDED_BY(mutex_);               // by action and address
-  std::uint64_t strangers_dropped_ GUARDED_BY(mutex_) = 0;  // since the last one that was noted
+  plan::TokenBucket unauthenticated_ GUARDED_BY(mutex_){kUnauthenticatedBurst,
+                                                        1'000'000'000 * kUnauthenticatedEverySeconds};
+  SeenAt readers_noted_ GUARDED_BY(mutex_);                       // by action and principal
+  SeenAt repeated_noted_ GUARDED_BY(mutex_);                      // by action, object and principal
+  SeenAt unauthenticated_noted_ GUARDED_BY(mutex_);               // by action and address
+  std::uint64_t unauthenticated_dropped_ GUARDED_BY(mutex_) = 0;  // since the last one that was noted
 
   // Used only by jobs of sender_:
   Send send_;                                         // empty: in no swarm

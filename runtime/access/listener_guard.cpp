@@ -44,13 +44,14 @@ HeaderList ListenerGuard::headers() {
 HttpServer::Options ListenerGuard::guarded(bool has_login, Answer inner) const {
   HttpServer::Options options;
   options.rules.has_login = has_login;
-  options.on_stranger = [this](const std::string& address, const std::string& why) {
-    log_.note_stranger(address, refused_login("TLS: " + why));
+  options.on_unauthenticated = [this](const std::string& address, const std::string& why) {
+    log_.note_unauthenticated(address, refused_login("TLS: " + why));
   };
   options.rules.answer = [this, inner = std::move(inner), headers = headers()](Request& request) {
     if (request.peer.local) return inner(request);
     const Result<void> own = check_origin(request);
-    if (!own) log_.note_stranger(request.peer.address, refused_login("the request has a foreign Host or Origin"));
+    if (!own)
+      log_.note_unauthenticated(request.peer.address, refused_login("the request has a foreign Host or Origin"));
     Response response = own ? inner(request) : error_response(own.refusal());
     add_missing_headers(headers, response);
     return response;
@@ -68,7 +69,7 @@ Result<void> ListenerGuard::log_in_operator(Request& request) const {
       return request.on_login ? request.on_login() : Result<void>{};
   }
   const std::string why = "without a client certificate, this port serves only root and the group " + group_;
-  log_.note_stranger(peer.address, refused_login(peer.principal + ": " + why));
+  log_.note_unauthenticated(peer.address, refused_login(peer.principal + ": " + why));
   return Refusal{Errc::forbidden, why};
 }
 

@@ -1,8 +1,9 @@
 // ListenerGuard: what every HTTP listener of the daemon checks before a request reaches its router.
 //
-// For each client over TCP, in this order: the limits for clients that have not logged in (runtime/http/places.h); Host
-// and Origin (runtime/api/web_guard.h); the login. Each answer gets the headers that restrict a browser. A unix socket
-// has its file's mode instead. Threads: any at once. The options are valid as long as this object.
+// For each client over TCP, in this order: the limits for clients that have not logged in
+// (runtime/http/connection_slots.h); Host and Origin (runtime/api/web_guard.h); the login. Each answer gets the headers
+// that restrict a browser. A unix socket has its file's mode instead. Threads: any at once. The options are valid as
+// long as this object.
 #pragma once
 #include <string>
 #include <utility>

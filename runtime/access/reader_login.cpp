@@ -78,7 +78,7 @@ Response ReaderLogin::refuse_token(const Request& request, const Refusal& why) c
   access.mutable_access()->set_action("login");
   access.mutable_access()->set_name(access::scope_name(scope_));
   access.mutable_access()->set_refusal(why.text);
-  log_.note_stranger(request.peer.address, std::move(access));
+  log_.note_unauthenticated(request.peer.address, std::move(access));
   return turn_away(request, why.text);
 }
 

@@ -3,8 +3,8 @@
 //
 // A token comes as `X-Consul-Token`, as `Authorization: Bearer`, or in a cookie that the login page of the console
 // sets. The reader becomes the request's peer, and the log of accesses names it, once an hour. A wrong token is logged
-// as a stranger. When a token is removed or expires, its streams end. REQUIRES TLS or the loopback, and that Host and
-// Origin were checked (listener_guard.h). Threads: any at once.
+// as an unauthenticated client. When a token is removed or expires, its streams end. REQUIRES TLS or the loopback, and
+// that Host and Origin were checked (listener_guard.h). Threads: any at once.
 #pragma once
 #include <string>
 

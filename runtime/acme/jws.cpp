@@ -11,7 +11,7 @@
 #include <utility>
 
 #include "events/base/text_encoding.h"
-#include "runtime/acme/site_crypto.h"
+#include "runtime/acme/certificate_crypto.h"
 #include "runtime/identity/openssl.h"
 
 namespace skein::acme {

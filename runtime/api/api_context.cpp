@@ -64,8 +64,8 @@ Refusal not_a_manager(const LocalState& state) {
 
 }  // namespace
 
-void ApiContext::tell(const ContainerRecord& container, std::string action,
-                      std::map<std::string, std::string> more) const {
+void ApiContext::notify(const ContainerRecord& container, std::string action,
+                        std::map<std::string, std::string> more) const {
   notices.notify(container_notice(container, std::move(action), clock.now().ns, std::move(more)));
 }
 

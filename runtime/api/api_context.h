@@ -41,9 +41,9 @@ struct ApiContext {
   mutable NodeNotices notices{};  // of what happens to containers, volumes and images of this node
   AccessChecks checks{};
 
-  void tell(Notice notice) const { notices.notify(std::move(notice)); }
+  void notify(Notice notice) const { notices.notify(std::move(notice)); }
   // In `docker events`, now.
-  void tell(const ContainerRecord& container, std::string action, std::map<std::string, std::string> more = {}) const;
+  void notify(const ContainerRecord& container, std::string action, std::map<std::string, std::string> more = {}) const;
   void tell_image(const std::string& id, const std::string& name, const char* action) const;
 
   std::string random_id() const;  // a new command id, a token's secret

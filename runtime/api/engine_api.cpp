@@ -7,17 +7,17 @@
 #include <iterator>
 
 #include "runtime/api/api_version.h"
+#include "runtime/api/handlers/handlers.h"
 #include "runtime/api/remote/remote_calls.h"
-#include "runtime/api/routes/routes.h"
 #include "runtime/api/streams/container_notices.h"
 
 namespace skein {
 namespace {
 
 // In the order in which they are tried.
-ApiRoutes api_routes() {
-  ApiRoutes all;
-  for (const auto group : kRouteGroups) std::ranges::copy(group(), std::back_inserter(all));
+ApiHandlers api_handlers() {
+  ApiHandlers all;
+  for (const auto group : kHandlerGroups) std::ranges::copy(group(), std::back_inserter(all));
   return all;
 }
 
@@ -33,17 +33,17 @@ struct EngineApi::State {
     context.checks = std::move(options.checks);
     subscription = context.containers.subscribe([this](const ContainerRecord* before, const ContainerRecord* after) {
       if (has_started(before, after)) tell_networks(*after, "connect");
-      for (Notice& notice : container_notices(before, after, context.clock.now())) context.tell(std::move(notice));
+      for (Notice& notice : container_notices(before, after, context.clock.now())) context.notify(std::move(notice));
       if (has_ended(before, after)) tell_networks(*after, "disconnect");
     });
     context.volumes.on_change([this](const Volume& volume, bool made) {
-      context.tell(
+      context.notify(
           volume_notice(volume.name, made ? "create" : "destroy", context.clock.now().ns, {{"driver", volume.driver}}));
     });
     context.live.on_exec_end([this](const ExecState& exec) {
       if (const auto container = context.containers.find(exec.container_id))
-        context.tell(*container, "exec_die",
-                     {{"execID", exec.id}, {"exitCode", std::to_string(exec.exit_code.value_or(0))}});
+        context.notify(*container, "exec_die",
+                       {{"execID", exec.id}, {"exitCode", std::to_string(exec.exit_code.value_or(0))}});
     });
   }
   ~State() {
@@ -56,12 +56,12 @@ struct EngineApi::State {
     if (!is_standalone(container)) return;
     for (const LocalNetwork& network : context.networks.local_networks())
       if (!network.whole.id().empty() && is_on(*container.task, network.whole.id()))
-        context.tell({"network",
-                      action,
-                      network.id,
-                      {{"container", container.id}, {"name", network.name}, {"type", network.driver}},
-                      false,
-                      context.clock.now().ns});
+        context.notify({"network",
+                        action,
+                        network.id,
+                        {{"container", container.id}, {"name", network.name}, {"type", network.driver}},
+                        false,
+                        context.clock.now().ns});
   }
   State(const State&) = delete;
   State& operator=(const State&) = delete;
@@ -85,12 +85,12 @@ EngineApi::EngineApi(Options options) : state_{std::make_unique<State>(std::move
   router.detour_with([state = state_.get()](const Operation& operation, const Request& request, const Action& action) {
     return state->remote_calls.answer(operation, request, action);
   });
-  router.add(api_routes(), state_->context);
+  router.add(api_handlers(), state_->context);
 }
 
 EngineApi::~EngineApi() = default;
 
-std::vector<Operation> EngineApi::operations() { return operations_of(api_routes()); }
+std::vector<Operation> EngineApi::operations() { return operations_of(api_handlers()); }
 Router& EngineApi::router() { return state_->router; }
 const ApiContext& EngineApi::context() const { return state_->context; }
 
@@ -101,7 +101,7 @@ Answer EngineApi::answer() const {
 void EngineApi::tell_reload(std::map<std::string, std::string> settings) const {
   const HostFacts facts = state_->context.node.facts();
   settings.emplace("name", facts.hostname);
-  state_->context.tell({"daemon", "reload", facts.id, std::move(settings), false, state_->context.clock.now().ns});
+  state_->context.notify({"daemon", "reload", facts.id, std::move(settings), false, state_->context.clock.now().ns});
 }
 
 HeaderList EngineApi::headers() const {

@@ -1,6 +1,6 @@
 // EngineApi: Docker's Engine API over this node and its cluster; what the stock docker CLI talks to.
 //
-// Is: the table of routes and the headers every response carries. Is not: a server; hand answer() to an HttpServer:
+// Is: the table of handlers and the headers every response carries. Is not: a server; hand answer() to an HttpServer:
 //   HttpServer server{{.rules = {.answer = api.answer(), .headers = api.headers()}}};
 // Holds references to all of its options: they outlive it, and it outlives the server. Threads: any at once.
 // Source: Docker Engine API v1.47; engine-api.md in docs/dev/design says what is covered.
@@ -51,7 +51,7 @@ class EngineApi {
   ~EngineApi();
 
   static std::vector<Operation> operations();
-  Router& router();  // for a guard and further routes; before the first request
+  Router& router();  // for a guard and further handlers; before the first request
   const ApiContext& context() const;
 
   Answer answer() const;  // valid as long as this object

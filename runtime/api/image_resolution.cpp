@@ -15,7 +15,7 @@
 #include "events/views/ran_images.h"
 #include "runtime/containers/task_images.h"
 #include "runtime/images/manifest.h"
-#include "runtime/query/image_places.h"
+#include "runtime/query/image_locations.h"
 #include "runtime/system/watcher.h"
 
 namespace skein {
@@ -132,7 +132,7 @@ class ImageResolution {
   std::optional<ExactImage> find_elsewhere(const std::optional<ExactImage>& last) {
     const Result<Image> pulled = images_.find(name_);
     if (!pulled && pulled.refusal().code == Errc::unimplemented) return last;  // a rehearsal has no images
-    // The manager that has the name may be down. In the registry, the name may be a stranger's.
+    // The manager that has the name may be down. In the registry, the name may be someone else's.
     if (last && last->digest().empty() && (!pulled || digest_in_repository(*pulled, name_).empty()))
       return use_instead(*last, "no manager has an image of that name");
     const Result<Distribution> said = ask_registry(last || pulled);
@@ -214,10 +214,10 @@ std::optional<ExactImage> find_own_image(const std::string& name, const ImageSto
   std::ranges::copy_if(nodes, std::back_inserter(others), [&gateway](const NodePtr& node) {
     return image_pins::supplies_images(*node) && node->id() != gateway.node_id();
   });
-  const Result<ImagePlaces> places = locate_images(gateway, {name}, others);
+  const Result<ImageLocations> places = locate_images(gateway, {name}, others);
   if (!places) return best;
   std::pair rank{best.has_value(), best ? here->own_since.ns : 0};  // managers first, then the latest
-  for (const ImagePlace& place : places->of.at(name)) {
+  for (const ImageLocation& place : places->of.at(name)) {
     ExactImage image;
     image.set_id(place.image_id);
     image.set_architecture(place.architecture);

@@ -75,7 +75,7 @@ Result<void> ImageBuilder::add_labels() {
     if (auto told = announce("LABEL " + quoted_json(key) + "=" + quoted_json(value)); !told) return told;
     stage_->config["Labels"][key] = value;
     if (auto done = commit({kNoRun + ("LABEL " + key + "=" + value)}); !done) return done;
-    tell(" ---> " + images::short_id(stage_->image) + "\n");
+    notify(" ---> " + images::short_id(stage_->image) + "\n");
   }
   return {};
 }

@@ -117,13 +117,14 @@ Result<std::optional<std::size_t>> ImageBuilder::build_stage(std::size_t number)
   if (!triggers) return triggers.refusal();
   if (const auto need = unbuilt_need(number)) return need;
   if (!triggers->empty())
-    tell("# Executing " + std::to_string(triggers->size()) + " build trigger" + (triggers->size() == 1 ? "\n" : "s\n"));
+    notify("# Executing " + std::to_string(triggers->size()) + " build trigger" +
+           (triggers->size() == 1 ? "\n" : "s\n"));
   for (const Instruction& one : *triggers)
     if (auto done = carry_out(one); !done) return done.refusal();
   for (const Instruction& one : plan_.stages[number].steps.subspan(1)) {
     if (auto told = announce(one.text); !told) return told.refusal();
     if (auto done = carry_out(one); !done) return done.refusal();
-    if (!stage_->image.empty()) tell(" ---> " + images::short_id(stage_->image) + "\n");
+    if (!stage_->image.empty()) notify(" ---> " + images::short_id(stage_->image) + "\n");
   }
   if (auto added = number == plan_.target ? add_labels() : Result<void>{}; !added) return added.refusal();
   if (!stage_->image.empty()) output_.made(stage_->image);
@@ -134,8 +135,8 @@ Result<std::optional<std::size_t>> ImageBuilder::build_stage(std::size_t number)
 Result<void> ImageBuilder::announce(const std::string& text) {
   if (output_.gone()) return Refusal{Errc::unavailable, "build cancelled"};
   steps_total_ = std::max(steps_total_, ++steps_done_);
-  tell("Step " + std::to_string(steps_done_) + "/" + std::to_string(steps_total_) + " : " + with_hidden_logins(text) +
-       "\n");
+  notify("Step " + std::to_string(steps_done_) + "/" + std::to_string(steps_total_) + " : " + with_hidden_logins(text) +
+         "\n");
   return {};
 }
 
@@ -216,7 +217,7 @@ Result<void> ImageBuilder::begin_stage(std::size_t number) {
   for (const auto& [name, value] : variables_of(env)) stage_->arguments.erase(name);  // ENV hides an inherited ARG
   if (std::none_of(env.begin(), env.end(), [](const auto& each) { return each.starts_with("PATH="); }))
     stage_->config["Env"].push_back(kPath);
-  tell(" ---> " + (stage_->image.empty() ? "" : images::short_id(stage_->image)) + "\n");
+  notify(" ---> " + (stage_->image.empty() ? "" : images::short_id(stage_->image)) + "\n");
   return {};
 }
 
@@ -250,7 +251,7 @@ bool ImageBuilder::is_cached(const BuildStep& step) {
   if (!id) return false;
   const auto image = claimed_image(*id);
   if (!image) return false;
-  tell(" ---> Using cache\n");
+  notify(" ---> Using cache\n");
   stage_->set_image(*image);
   return true;
 }
@@ -266,7 +267,7 @@ Result<bool> ImageBuilder::is_imported(const BuildStep& step, bool has_layer) {
       return false;
     layer.files = (*folders)[below.size()];
   }
-  tell(" ---> Using cache\n");
+  notify(" ---> Using cache\n");
   if (auto stored = store(step, std::move(layer)); !stored) return stored.refusal();
   return true;
 }

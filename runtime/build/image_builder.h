@@ -91,8 +91,8 @@ class ImageBuilder {
   Result<void> reuse_or(const BuildStep& step, bool has_layer, const std::function<Result<void>()>& make);
   Result<void> commit(const BuildStep& step, StepLayer layer = {});
   Result<void> store(const BuildStep& step, StepLayer layer);
-  void warn(const std::string& text) const { tell("[Warning] " + with_hidden_logins(text) + "\n"); }
-  void tell(const std::string& text) const { output_.text(text); }
+  void warn(const std::string& text) const { notify("[Warning] " + with_hidden_logins(text) + "\n"); }
+  void notify(const std::string& text) const { output_.text(text); }
 
   // config_steps.cpp
   Result<void> argument(const Instruction& one);

@@ -120,9 +120,9 @@ Result<void> ImageBuilder::run_container(StandaloneSpec spec, StepMounts& mounts
   const auto made = StepContainer::make(ports_, std::move(spec));
   if (!made) return made.refusal();
   StepContainer& container = **made;
-  tell(" ---> Running in " + images::short_id(container.id()) + "\n");
+  notify(" ---> Running in " + images::short_id(container.id()) + "\n");
   const auto print = [&](const LogLine& line) {
-    tell(line.error_stream ? "\x1b[91m" + line.text + "\x1b[0m" : line.text);
+    notify(line.error_stream ? "\x1b[91m" + line.text + "\x1b[0m" : line.text);
   };
   const auto code = container.run(print, output_.gone);
   if (!code) return code.refusal();
@@ -135,7 +135,7 @@ Result<void> ImageBuilder::run_container(StandaloneSpec spec, StepMounts& mounts
   auto layer = container.layer();
   if (!layer) return layer.refusal();
   if (auto done = commit(step, *std::move(layer)); !done) return done;
-  if (!may_stay) tell(" ---> Removed intermediate container " + images::short_id(container.id()) + "\n");
+  if (!may_stay) notify(" ---> Removed intermediate container " + images::short_id(container.id()) + "\n");
   return {};
 }
 

@@ -7,7 +7,7 @@
 
 #include "runtime/catalog/dns_reply.h"
 #include "runtime/catalog/request_reader.h"
-#include "runtime/input/stranger_list.h"
+#include "runtime/input/unauthenticated_list.h"
 
 namespace skein::catalog {
 
@@ -55,7 +55,7 @@ void Catalog::take(std::shared_ptr<const CatalogChanges> changes) {
   });
 }
 
-void Catalog::node_is(const std::string& id) {
+void Catalog::set_node(const std::string& id) {
   loop_.post([this, id] {
     moved_ = moved_ || (!node_id_.empty() && node_id_ != id);
     node_id_ = id;

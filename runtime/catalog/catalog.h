@@ -30,7 +30,7 @@ class Catalog {
   void take(std::shared_ptr<const CatalogChanges> changes);  // in the order in which they were received
   // Sets the id of this node, as in the changes. A new id means that the node has joined another cluster or left its
   // own. The next complete changes then begin a new catalog, whose indexes may be lower.
-  void node_is(const std::string& id);
+  void set_node(const std::string& id);
   void leader_lost();  // until the next changes
 
   void serve_http(int listening) { http_.accept_on(listening); }

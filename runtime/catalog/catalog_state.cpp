@@ -60,12 +60,12 @@ void CatalogState::fold(const CatalogChanges& changes) {
     forget_others(changes);
   }
   for (const std::string& id : changes.nodes_gone()) node_gone(id);
-  for (const CatalogNode& node : changes.nodes()) node_is(node);
+  for (const CatalogNode& node : changes.nodes()) set_node(node);
   forget_unlisted(changes);
   for (const std::string& id : changes.containers_gone()) container_gone(id);
   const std::set<std::string> unreported{changes.unreported().begin(), changes.unreported().end()};
   for (const CatalogContainer& container : changes.containers())
-    container_is(unreported.contains(container.node_id()) ? with_known_services(container) : container);
+    set_container(unreported.contains(container.node_id()) ? with_known_services(container) : container);
 }
 
 void CatalogState::forget_others(const CatalogChanges& complete) {
@@ -97,7 +97,7 @@ void CatalogState::forget_unlisted(const CatalogChanges& report) {
   }
 }
 
-void CatalogState::node_is(const CatalogNode& node) {
+void CatalogState::set_node(const CatalogNode& node) {
   const auto [at, is_new] = nodes_.try_emplace(node.id());
   KnownNode& known = at->second;
   if (!is_new && same(known.shown, node)) return;
@@ -123,7 +123,7 @@ void CatalogState::node_gone(const std::string& id) {
   nodes_.erase(node);
 }
 
-void CatalogState::container_is(const CatalogContainer& container) {
+void CatalogState::set_container(const CatalogContainer& container) {
   const auto node = nodes_.find(container.node_id());
   if (node == nodes_.end()) return;
   const auto known = containers_.find(container.id());

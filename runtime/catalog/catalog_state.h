@@ -78,10 +78,10 @@ class CatalogState {
   void fold(const CatalogChanges& changes);
   void forget_others(const CatalogChanges& complete);
   void forget_unlisted(const CatalogChanges& report);
-  void node_is(const CatalogNode& node);
+  void set_node(const CatalogNode& node);
   void node_gone(const std::string& id);
   CatalogContainer with_known_services(CatalogContainer container) const;
-  void container_is(const CatalogContainer& container);
+  void set_container(const CatalogContainer& container);
   void container_gone(const std::string& id);
   void touch_node(const KnownNode& node);
   void touch_services(const KnownContainer& container);

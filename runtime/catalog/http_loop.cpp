@@ -12,7 +12,7 @@
 #include "runtime/catalog/request_reader.h"
 #include "runtime/http/acceptor.h"
 #include "runtime/http/response_writer.h"
-#include "runtime/input/stranger_list.h"
+#include "runtime/input/unauthenticated_list.h"
 
 namespace skein::catalog {
 namespace {

@@ -15,13 +15,13 @@
 #include "runtime/console/cluster_overview.h"
 #include "runtime/console/comparison.h"
 #include "runtime/console/event_page.h"
-#include "runtime/console/figure_pages.h"
 #include "runtime/console/inventory_pages.h"
 #include "runtime/console/node_containers.h"
 #include "runtime/console/page_files.h"
 #include "runtime/console/record_proof.h"
 #include "runtime/console/service_output.h"
 #include "runtime/console/timeline.h"
+#include "runtime/console/usage_pages.h"
 #include "runtime/console/why_page.h"
 #include "runtime/event_stream/log_line.h"
 #include "runtime/input/json_text.h"
@@ -219,7 +219,7 @@ Result<Response> page_file(const std::string& name) {
   return Refusal{Errc::not_found, "page not found"};
 }
 
-// ---- routes --------------------------------------------------------------------------------------------------------
+// ---- handlers -------------------------------------------------------------------------------------------------------
 
 using ConsolePorts = Console::Options;
 
@@ -229,7 +229,7 @@ Result<GatewayPtr> console_gateway(const ConsolePorts& ports) {
 }
 
 template <Result<Json> (*find)(const PageRequest&)>
-Result<Response> data_route(const ConsolePorts& ports, const Request& request) {
+Result<Response> data_handler(const ConsolePorts& ports, const Request& request) {
   const Result<GatewayPtr> here = console_gateway(ports);
   if (!here) return here.refusal();
   const auto at = moment_in_query(request.target.query, "at");
@@ -272,7 +272,7 @@ Result<Response> logs_route(const ConsolePorts& ports, const Request& request) {
   return ports.engine(same);
 }
 
-Result<Response> page_route(const ConsolePorts& /*ports*/, const Request& request) {
+Result<Response> page_handler(const ConsolePorts& /*ports*/, const Request& request) {
   return page_file(request.captured.empty() ? "index.html" : request.capture("file"));
 }
 
@@ -281,24 +281,24 @@ constexpr Operation page_read(std::string_view path) {
   return {"GET", path, "console", Effect::quiet, {}, Body::none, Readers::auditors};
 }
 
-std::vector<Route<ConsolePorts>> console_routes() {
+std::vector<Handler<ConsolePorts>> console_handlers() {
   return {
-      {page_read("/data/cluster"), data_route<overview>},
-      {page_read("/data/tasks"), data_route<tasks>},
-      {page_read("/data/events"), data_route<events>},
-      {page_read("/data/timeline"), data_route<spans>},
-      {page_read("/data/record"), data_route<record>},
-      {page_read("/data/why/{kind}/{id}"), data_route<why_page>},
-      {page_read("/data/object/{kind}/{id}"), data_route<object>},
-      {page_read("/data/compare"), data_route<comparison>},
-      {page_read("/data/versions"), data_route<versions_page>},
-      {page_read("/data/plan"), data_route<plan_page>},
-      {page_read("/data/status"), data_route<status_page>},
-      {page_read("/data/usage"), data_route<usage_page>},
-      {page_read("/data/samples"), data_route<samples_page>},
-      {page_read("/data/uses"), data_route<uses_page>},
-      {page_read("/data/routes"), data_route<routes_page>},
-      {page_read("/data/volumes"), data_route<volumes_page>},
+      {page_read("/data/cluster"), data_handler<overview>},
+      {page_read("/data/tasks"), data_handler<tasks>},
+      {page_read("/data/events"), data_handler<events>},
+      {page_read("/data/timeline"), data_handler<spans>},
+      {page_read("/data/record"), data_handler<record>},
+      {page_read("/data/why/{kind}/{id}"), data_handler<why_page>},
+      {page_read("/data/object/{kind}/{id}"), data_handler<object>},
+      {page_read("/data/compare"), data_handler<comparison>},
+      {page_read("/data/versions"), data_handler<versions_page>},
+      {page_read("/data/plan"), data_handler<plan_page>},
+      {page_read("/data/status"), data_handler<status_page>},
+      {page_read("/data/usage"), data_handler<usage_page>},
+      {page_read("/data/samples"), data_handler<samples_page>},
+      {page_read("/data/uses"), data_handler<uses_page>},
+      {page_read("/data/routes"), data_handler<routes_page>},
+      {page_read("/data/volumes"), data_handler<volumes_page>},
       {{"GET", "/data/containers", "container ls", Effect::read}, containers_route},
       {page_read("/data/head"), proof_route<head>},
       {page_read("/data/claim/{kind}/{id}"), proof_route<claim>},
@@ -306,15 +306,15 @@ std::vector<Route<ConsolePorts>> console_routes() {
       {{"GET", "/output/service/{id}", "service logs", Effect::disclose, kServiceId}, output_route},
       {{"GET", "/services/{id}/logs", "service logs", Effect::disclose, kServiceId}, logs_route},
       {{"GET", "/tasks/{id}/logs", "service logs", Effect::disclose, kTaskId}, logs_route},
-      {page_read("/"), page_route},
-      {page_read("/{file}"), page_route},
+      {page_read("/"), page_handler},
+      {page_read("/{file}"), page_handler},
   };
 }
 
 }  // namespace
 
-Console::Console(Options options) : options_{std::move(options)} { router_.add(console_routes(), options_); }
+Console::Console(Options options) : options_{std::move(options)} { router_.add(console_handlers(), options_); }
 
-std::vector<Operation> Console::operations() { return operations_of(console_routes()); }
+std::vector<Operation> Console::operations() { return operations_of(console_handlers()); }
 
 }  // namespace skein

@@ -1,7 +1,7 @@
 // Console: shows the cluster in a browser: serves a page and its data, for now or any moment of the past.
 //
 // It is read-only: it answers only GET requests, and these change nothing. It is not a server: pass answer() to
-// a ListenerGuard. The data routes may change with the page; other programs use the Engine API and the event
+// a ListenerGuard. The data handlers may change with the page; other programs use the Engine API and the event
 // stream. Threads: any at once. A page that waits for changes occupies its connection's thread.
 #pragma once
 #include <functional>

@@ -1,4 +1,4 @@
-// PageRequest: what a route of the console's data works with: who asks, the moment, and the cluster as that reader may
+// PageRequest: what a data handler of the console works with: who asks, the moment, and the cluster as that reader may
 // see it. Threads: the connection's own. Errors: invalid (a moment that is none), and those of Gateway::read_at().
 #pragma once
 #include <cstddef>

@@ -163,7 +163,7 @@ std::uint64_t ContainerTable::pauses_of(const std::string& task_id) const {
   return found == pauses_.end() ? 0 : found->second;
 }
 
-void ContainerTable::health_is(const std::string& task_id, Health health, std::uint64_t failing) {
+void ContainerTable::set_health(const std::string& task_id, Health health, std::uint64_t failing) {
   const std::optional<ContainerRecord> before = shown_of(task_id);
   {
     const MutexLock lock{mutex_};

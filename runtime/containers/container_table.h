@@ -38,7 +38,7 @@ class ContainerTable final : public ContainerDirectory, public OutputHistory {
   void set_restart(const std::string& task_id, const RestartState& state);  // saved
   // None is saved: another life of the daemon asks anew.
   void set_paused(const std::string& task_id, bool paused);
-  void health_is(const std::string& task_id, Health health, std::uint64_t failing);
+  void set_health(const std::string& task_id, Health health, std::uint64_t failing);
   void erase_health_output(const std::string& task_id);
   void health_answered(const std::string& task_id, HealthResult result);
   std::map<std::string, ProcessName> paused() const;          // their first processes, by task

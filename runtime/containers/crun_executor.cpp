@@ -53,8 +53,8 @@ void CrunExecutor::exec_health(const TaskId& task, std::vector<std::string> argv
   core_->exec_health(task.str(), std::move(argv), timeout_ms, std::move(done));
 }
 
-void CrunExecutor::health_is(const TaskId& task, Health health, std::uint64_t failing) {
-  core_->health_is(task.str(), health, failing);
+void CrunExecutor::set_health(const TaskId& task, Health health, std::uint64_t failing) {
+  core_->set_health(task.str(), health, failing);
 }
 void CrunExecutor::set_image_source(ImageSource get) { core_->set_image_source(std::move(get)); }
 void CrunExecutor::set_image_fallback(ImageFallback fetch) { core_->set_image_fallback(std::move(fetch)); }

@@ -68,7 +68,7 @@ class CrunExecutor final : public Executor {
   void remove(const TaskId& task, Done done) override;
   void exec_health(const TaskId& task, std::vector<std::string> argv, std::int64_t timeout_ms,
                    std::function<void(Result<int>)> done) override;
-  void health_is(const TaskId& task, Health health, std::uint64_t failing) override;
+  void set_health(const TaskId& task, Health health, std::uint64_t failing) override;
   void on_exit(std::function<void(ContainerExit)> told) override;
   // Called for an image that could not be pulled: stores it, or says why not. Blocks while the one before it runs.
   using ImageFallback = std::function<Result<void>(const std::string& reference, const std::stop_token& stop)>;

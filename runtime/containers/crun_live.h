@@ -53,7 +53,7 @@ class CrunLive final : public LiveContainers {
 
  private:
   bool send(const Container& container, int signal_number);  // false: it had ended
-  void go_on(const Container& container);                    // if it is paused
+  void resume(const Container& container);                   // if it is paused
   bool send_later(const Container& container, int signal_number);
   Result<void> freeze(const Container& container);
   Result<void> thaw(const Container& container);

@@ -143,7 +143,7 @@ bool CrunLive::send_later(const Container& container, int signal_number) {
 bool CrunLive::send(const Container& container, int signal_number) {
   if (signal_number == SIGKILL) return kill(container);
   const bool is_sent = signal_process(container.init, signal_number);
-  if (!has_frozen_volume(container)) go_on(container);
+  if (!has_frozen_volume(container)) resume(container);
   return is_sent || send_later(container, signal_number);
 }
 
@@ -154,7 +154,7 @@ bool CrunLive::has_frozen_volume(const Container& container) const {
   });
 }
 
-void CrunLive::go_on(const Container& container) {
+void CrunLive::resume(const Container& container) {
   if (cgroups_of(container.record, cgroups_).is_thawed(container.record.id)) return;
   causes_of(container).clear();
   log_if_not_resumed(thaw(container));

@@ -62,8 +62,8 @@ class CrunExecutor::Core {
   }
   void exec_health(const std::string& task, std::vector<std::string> argv, std::int64_t timeout_ms,
                    std::function<void(Result<int>)> done);
-  void health_is(const std::string& task, Health health, std::uint64_t failing) {
-    table_.health_is(task, health, failing);
+  void set_health(const std::string& task, Health health, std::uint64_t failing) {
+    table_.set_health(task, health, failing);
   }
   void gateways_are(std::function<std::string()> of_tasks, std::string of_own) {
     builder_.gateways_are(std::move(of_tasks), std::move(of_own));

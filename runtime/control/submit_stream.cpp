@@ -26,7 +26,7 @@ void SubmitStream::begin() {
   const MutexLock lock{mutex_};
   if (!submit) return finish(to_status(submit.refusal()));
   submit_ = *std::move(submit);
-  go_on();
+  resume();
 }
 
 void SubmitStream::was_read(bool ok) {
@@ -41,30 +41,30 @@ void SubmitStream::was_read(bool ok) {
   for (Command& command : *batch.mutable_commands())
     submit_(std::move(command), [self = shared_from_this()](const Outcome& outcome) { self->was_answered(outcome); });
   const MutexLock lock{mutex_};
-  go_on();
+  resume();
 }
 
 void SubmitStream::was_answered(const Outcome& outcome) {
   const MutexLock lock{mutex_};
   --under_way_;
   *waiting_.add_outcomes() = outcome;
-  go_on();
+  resume();
 }
 
 void SubmitStream::was_written(bool ok) {
   const MutexLock lock{mutex_};
   writing_ = false;
   broken_ |= !ok;
-  go_on();
+  resume();
 }
 
 void SubmitStream::is_over() {
   const MutexLock lock{mutex_};
   broken_ = over_ = true;
-  go_on();
+  resume();
 }
 
-void SubmitStream::go_on() {
+void SubmitStream::resume() {
   if (finished_) return;
   if (!writing_ && !broken_ && !waiting_.outcomes().empty()) write();
   if (!reading_ && !over_ && under_way_ < kUnderWayMax / 2) read();

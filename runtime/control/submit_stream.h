@@ -31,7 +31,7 @@ class SubmitStream final : public std::enable_shared_from_this<SubmitStream> {
   void was_answered(const Outcome& outcome);
   void is_over();
 
-  void go_on() REQUIRES(mutex_);
+  void resume() REQUIRES(mutex_);
   void read() REQUIRES(mutex_);
   void write() REQUIRES(mutex_);
   void finish(const grpc::Status& status) REQUIRES(mutex_);

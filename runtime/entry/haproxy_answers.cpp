@@ -43,8 +43,8 @@ std::optional<Workers> parse_workers(std::string_view answer) {
   return workers.current == 0 ? std::nullopt : std::optional{workers};
 }
 
-std::vector<ServerFigures> parse_servers(std::string_view answer) {
-  std::vector<ServerFigures> servers;
+std::vector<ServerCounters> parse_servers(std::string_view answer) {
+  std::vector<ServerCounters> servers;
   std::map<std::string_view, std::size_t> columns;
   for (const std::string_view line : fields_of(answer, '\n')) {
     const std::vector<std::string_view> fields = fields_of(line, ',');
@@ -67,13 +67,13 @@ std::vector<ServerFigures> parse_servers(std::string_view answer) {
   return servers;
 }
 
-std::vector<TaskTraffic> TrafficMeter::increments(const std::string& backend, const std::vector<ServerFigures>& now) {
+std::vector<TaskTraffic> TrafficMeter::increments(const std::string& backend, const std::vector<ServerCounters>& now) {
   const bool is_first = !last_.contains(backend);
   auto before = std::exchange(last_[backend], {});
   std::vector<TaskTraffic> traffic;
-  for (const ServerFigures& server : now) {
+  for (const ServerCounters& server : now) {
     last_[backend][server.server] = server;
-    ServerFigures old = before[server.server];
+    ServerCounters old = before[server.server];
     if (old.requests > server.requests || old.failed > server.failed) old = {};  // it was deleted and added again
     if (is_first || (server.requests == old.requests && server.unanswered == 0 && old.unanswered == 0)) continue;
     TaskTraffic& one = traffic.emplace_back();

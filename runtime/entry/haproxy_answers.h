@@ -18,7 +18,7 @@ struct Workers {
 };
 std::optional<Workers> parse_workers(std::string_view answer);  // nullopt: there is no worker yet
 
-struct ServerFigures {
+struct ServerCounters {
   std::string backend;
   std::string server;
   std::uint64_t active = 0;  // requests in progress
@@ -26,12 +26,12 @@ struct ServerFigures {
   std::uint64_t failed = 0;      // answers 5xx, and attempts without an answer
   std::uint64_t unanswered = 0;  // of `active`; the others are streams and WebSockets
 };
-std::vector<ServerFigures> parse_servers(std::string_view answer);  // without those that hold requests
+std::vector<ServerCounters> parse_servers(std::string_view answer);  // without those that hold requests
 
 class TrafficMeter {
  public:
   // What the servers of one backend have done since the last call for it. The first call only notes the counters.
-  std::vector<TaskTraffic> increments(const std::string& backend, const std::vector<ServerFigures>& now);
+  std::vector<TaskTraffic> increments(const std::string& backend, const std::vector<ServerCounters>& now);
   void restart();  // a new worker counts from 0
   template <class Names>
   void keep_only(const Names& backends) {
@@ -39,7 +39,7 @@ class TrafficMeter {
   }
 
  private:
-  std::map<std::string, std::map<std::string, ServerFigures>> last_;
+  std::map<std::string, std::map<std::string, ServerCounters>> last_;
 };
 
 }  // namespace skein::entry

@@ -157,7 +157,7 @@ std::set<std::string> NodeEntry::find_busy(const Workers& workers) {
   for (const std::uint64_t worker : all) {
     for (const std::string& question : questions) {
       const Result<std::string> answer = haproxy_.ask(worker, "show stat " + question + " 4 -1");
-      for (const ServerFigures& one : parse_servers(answer ? *answer : "")) {
+      for (const ServerCounters& one : parse_servers(answer ? *answer : "")) {
         if (plan_.is_target(one.backend, one.server)) continue;
         if (one.active > 0) busy.insert(task_of_server(one.server));
         if (one.active == 0 && (worker != workers.current || !is_loaded_)) continue;
@@ -176,10 +176,10 @@ void NodeEntry::count_traffic(const Workers& workers, RouteReport& report) {
   for (const std::string& backend : plan_.counted()) {
     const Result<std::string> answer = haproxy_.ask(workers.current, "show stat " + backend + " 4 -1");
     if (!answer || !answer->starts_with("# ")) continue;
-    const std::vector<ServerFigures> servers = parse_servers(*answer);
+    const std::vector<ServerCounters> servers = parse_servers(*answer);
     std::vector<TaskTraffic> traffic = meter_.increments(backend, servers);
     // The leader must be able to tell a node without requests from one that is silent.
-    for (const ServerFigures& one : servers)
+    for (const ServerCounters& one : servers)
       if (traffic.empty() && plan_.is_target(backend, one.server))
         traffic.emplace_back().set_task_id(task_of_server(one.server));
     for (TaskTraffic& one : traffic) *report.add_traffic() = std::move(one);

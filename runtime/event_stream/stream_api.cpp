@@ -29,15 +29,15 @@ Result<Response> stream_schema(const StreamApi& /*api*/, const Request& /*reques
 
 StreamApi::StreamApi(Options options) : options_{std::move(options)} {}
 
-std::vector<Route<StreamApi>> StreamApi::routes() {
+std::vector<Handler<StreamApi>> StreamApi::handlers() {
   return {
       {{"GET", "/skein/v2/log", "log tail", Effect::read, {}, Body::none, Readers::auditors}, stream},
       {{"GET", "/skein/v2/log/schema", "log tail", Effect::read, {}, Body::none, Readers::auditors}, stream_schema},
   };
 }
 
-std::vector<Operation> StreamApi::operations() { return operations_of(routes()); }
-void StreamApi::add_to(Router& router) const { router.add(routes(), *this); }
+std::vector<Operation> StreamApi::operations() { return operations_of(handlers()); }
+void StreamApi::add_to(Router& router) const { router.add(handlers(), *this); }
 
 Result<Response> StreamApi::stream(const StreamApi& api, const Request& request) {
   const std::shared_ptr<Gateway> gateway = api.options_.gateway();

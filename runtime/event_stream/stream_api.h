@@ -27,7 +27,7 @@ class StreamApi {
   void add_to(Router& router) const;  // which this object outlives
 
  private:
-  static std::vector<Route<StreamApi>> routes();
+  static std::vector<Handler<StreamApi>> handlers();
   static Result<Response> stream(const StreamApi& api, const Request& request);
 
   const Options options_;

@@ -26,7 +26,7 @@ using NamedValues = std::set<std::pair<std::string, std::string>>;
 
 NamedValues named_values_of(ServiceSpec spec, ValueEdition edition = ValueEdition::by_field) {
   NamedValues values;
-  const auto add = [&](const ValuePlace& place) { values.emplace(place.name, place.text.substr(place.from)); };
+  const auto add = [&](const ValueLocation& place) { values.emplace(place.name, place.text.substr(place.from)); };
   visit_values(spec, add, edition);
   return values;
 }

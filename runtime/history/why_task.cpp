@@ -35,7 +35,7 @@ class TaskStory {
         name_{facts_.name_of(known_)},
         node_{task_.node_id().empty() ? "" : facts_.name_of(Aggregate::node, task_.node_id())} {}
 
-  std::string tell() {
+  std::string explain() {
     created_ = first([](const Event& event) { return event.has_task_created(); });
     if (!created_ && !life_.is_whole) created_ = search(Cause::TASK_REPLACED);
     if (created_) before_ = facts_.task_at(created_->index(), task_.replaces());
@@ -211,7 +211,7 @@ std::string waiting_words(const Task& task) {
 }
 
 std::string task_story(Narrator& narrator, const WhySubject& subject, const WhyLife& life) {
-  return TaskStory{narrator, subject, life}.tell();
+  return TaskStory{narrator, subject, life}.explain();
 }
 
 }  // namespace skein

@@ -17,7 +17,7 @@ namespace skein {
 class ConnectionSeat {
  public:
   virtual ~ConnectionSeat() = default;
-  virtual Result<void> admit() = 0;   // the client is no stranger; may be repeated. unavailable: there are too many
+  virtual Result<void> admit() = 0;   // the client has logged in; may be repeated. unavailable: there are too many
   virtual Result<void> follow() = 0;  // its response lasts. unavailable: there are too many
   virtual void end_following() = 0;
 };
@@ -28,7 +28,8 @@ struct ConnectionRules {
   std::chrono::milliseconds idle_timeout{600000};  // between requests; for a TCP client to read on in a stream
   std::chrono::milliseconds read_timeout{60000};   // within one; for a TCP client to read on in a whole response
   std::function<bool(const Request&)> lasts{};     // whether the stream that answers it has no end of its own
-  bool has_login = false;  // a TCP client without a certificate is a stranger until Request::on_login is called
+  bool has_login =
+      false;  // a TCP client without a certificate is an unauthenticated client until Request::on_login is called
 };
 
 // Takes over `fd`, closes it at the end.

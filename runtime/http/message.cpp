@@ -24,7 +24,7 @@ std::string Request::header(std::string_view name) const {
 
 const std::string& Request::capture(const std::string& name) const {
   const auto it = captured.find(name);
-  CHECK(it != captured.end(), "the route's pattern has no capture with this name");
+  CHECK(it != captured.end(), "the handler's pattern has no capture with this name");
   return it->second;
 }
 

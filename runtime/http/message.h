@@ -1,4 +1,4 @@
-// Request and Response: what a route's action gets and gives. Plain values plus the ends of two streams; no sockets,
+// Request and Response: what a handler's action gets and gives. Plain values plus the ends of two streams; no sockets,
 // no Beast, so that actions can be tested without a server.
 //
 // A Response is one of: whole (status, body), a stream (`stream` writes chunks until it is done or the client has gone)
@@ -61,8 +61,9 @@ struct Request {
   Peer peer;
   BodySource* body = nullptr;                   // never nullptr when a server calls
   std::string version;                          // "1.41" from a /v1.41 prefix; empty without one. Set by the router
-  std::map<std::string, std::string> captured;  // by the route's pattern. Set by the router
-  // Set by a server that counts strangers apart; called when the client has logged in. Refused: too many have.
+  std::map<std::string, std::string> captured;  // by the handler's pattern. Set by the router
+  // Set by a server that counts unauthenticated clients apart; called when the client has logged in. Refused: too many
+  // have.
   std::function<Result<void>()> on_login = {};
   // True once the token with which the client has logged in is removed or has expired. May be empty.
   std::function<bool()> lapsed = {};

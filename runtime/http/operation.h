@@ -52,16 +52,16 @@ struct Operation {
 };
 
 template <class Context>
-struct Route {
+struct Handler {
   Operation operation;
-  Result<Response> (*handler)(const Context&, const Request&) = nullptr;
+  Result<Response> (*run)(const Context&, const Request&) = nullptr;
 };
 
 template <class Context>
-std::vector<Operation> operations_of(const std::vector<Route<Context>>& routes) {
+std::vector<Operation> operations_of(const std::vector<Handler<Context>>& handlers) {
   std::vector<Operation> operations;
-  operations.reserve(routes.size());
-  for (const Route<Context>& route : routes) operations.push_back(route.operation);
+  operations.reserve(handlers.size());
+  for (const Handler<Context>& handler : handlers) operations.push_back(handler.operation);
   return operations;
 }
 

@@ -28,7 +28,7 @@ bool take(const std::string& part, const Segments& segments, std::size_t from, s
   return true;
 }
 
-// A quick test that excludes most routes.
+// A quick test that excludes most handlers.
 bool begins_otherwise(const Segments& pattern, const Segments& segments) {
   return !pattern.empty() && !segments.empty() && pattern[0] != segments[0] && !is_capture(pattern[0]);
 }
@@ -68,7 +68,7 @@ Result<void> check_body_size(const Operation& operation, const Request& request)
 
 void Router::add(const Operation& operation, Action action) {
   auto parts = parse_target(operation.path);
-  CHECK(parts, "a route's pattern is not a path");
+  CHECK(parts, "a handler's pattern is not a path");
   const std::size_t mark = operation.path.find('?');
   const std::string_view condition = mark == std::string_view::npos ? "" : operation.path.substr(mark + 1);
   const std::string key{condition.substr(0, condition.find('='))};

@@ -1,8 +1,8 @@
 // Router: finds the action for a method and a path.
 //
 // Patterns: "/services/{id}/update"; "{name...}" takes one or more segments (image names hold slashes), at most once a
-// pattern. Every route answers with and without a "/v1.41" prefix, which becomes Request::version. Routes are tried in
-// the order they were added, so add "/images/json" before "/images/{name...}/json". An unknown path or method is 404
+// pattern. Every handler answers with and without a "/v1.41" prefix, which becomes Request::version. Handlers are tried
+// in the order they were added, so add "/images/json" before "/images/{name...}/json". An unknown path or method is 404
 // "page not found", as Docker answers both. A pattern that ends with "?key" or "?key=value" takes only requests with
 // that parameter. HEAD is answered like GET. Threads: add() before use; find-and-run from any thread at once.
 #pragma once
@@ -32,10 +32,9 @@ class Router {
   void add(std::string_view method, std::string_view pattern, Action action);
   // `context` outlives the router.
   template <class Context>
-  void add(const std::vector<Route<Context>>& routes, const Context& context) {
-    for (const Route<Context>& route : routes)
-      add(route.operation,
-          [&context, handler = route.handler](const Request& request) { return handler(context, request); });
+  void add(const std::vector<Handler<Context>>& handlers, const Context& context) {
+    for (const Handler<Context>& handler : handlers)
+      add(handler.operation, [&context, run = handler.run](const Request& request) { return run(context, request); });
   }
   void guard_with(Guard guard) { guard_ = std::move(guard); }
   // Runs after the guard, before any action that was found; its refusal is the answer.

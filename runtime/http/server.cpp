@@ -13,9 +13,9 @@
 #include <utility>
 
 #include "runtime/http/acceptor.h"
+#include "runtime/http/connection_slots.h"
 #include "runtime/http/listener.h"
 #include "runtime/http/peer.h"
-#include "runtime/http/places.h"
 #include "runtime/http/tls_tunnel.h"
 #include "runtime/system/mutex.h"
 #include "runtime/system/watcher.h"
@@ -25,14 +25,16 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kRefusalsMax = 64;  // at once; whoever comes then is told, but not waited for
-constexpr std::size_t kClosedMax = 64;    // closed strangers whose threads still run; then accepting waits for them
+constexpr std::size_t kClosedMax =
+    64;  // closed unauthenticated clients whose threads still run; then accepting waits for them
 constexpr std::chrono::minutes kLogAgainAfter{1};
 constexpr std::chrono::seconds kClientThreadIdle{1};
 
 // Each connection has two descriptors, and four with TLS.
-Places::Limits limits_of(const HttpServer::Options& options) {
+ConnectionSlots::Limits limits_of(const HttpServer::Options& options) {
   return {options.connections_max, within_open_files(options.followers_max, 8),
-          within_open_files(options.strangers_max, 16), options.strangers_of_address_max, options.stranger_time};
+          within_open_files(options.unauthenticated_max, 16), options.unauthenticated_of_address_max,
+          options.unauthenticated_time};
 }
 
 // Ends the connection about two minutes after the client's machine has vanished.
@@ -50,29 +52,29 @@ class LogPause {
   // The number of cases since the last message, with this one; 0: write no message.
   std::size_t count_case() {
     ++cases_;
-    if (Places::Clock::now() < next_) return 0;
-    next_ = Places::Clock::now() + kLogAgainAfter;
+    if (ConnectionSlots::Clock::now() < next_) return 0;
+    next_ = ConnectionSlots::Clock::now() + kLogAgainAfter;
     return std::exchange(cases_, 0);
   }
 
  private:
-  Places::Clock::time_point next_ = Places::Clock::time_point::min();
+  ConnectionSlots::Clock::time_point next_ = ConnectionSlots::Clock::time_point::min();
   std::size_t cases_ = 0;
 };
 
 struct Listener {
-  Places places;
+  ConnectionSlots slots;
   HttpServer::Tls tls{};  // null: it speaks without
   bool is_tcp = false;
   LogPause failed_handshakes{};
   // The event loop owns these two; the server's mutex guards the others.
   std::shared_ptr<HttpAcceptor> acceptor{};
-  bool has_timer = false;  // for late strangers
+  bool has_timer = false;  // for late unauthenticated clients
 };
 
 struct Accepted {
   Listener* listener;
-  Places::Id id;
+  ConnectionSlots::Id id;
   int fd;                         // its thread closes it
   std::string address;            // empty on a unix socket
   std::string refusal;            // why it is not served; empty: it is
@@ -98,7 +100,7 @@ struct HttpServer::State {
   void shut(int how) REQUIRES(mutex);
   // These two run on the event loop.
   void accepted(Listener& listener, int fd);
-  void close_late_strangers(Listener& listener);
+  void close_late_unauthenticated(Listener& listener);
 
   const Options options;
   std::atomic<bool> stopping{false};
@@ -109,32 +111,32 @@ struct HttpServer::State {
   Listener& handed_over = add_listener(nullptr, false);  // that of serve()
   Listener& forwarded = add_listener(nullptr, false);    // that of serve_as()
   Watcher watcher;
-  WorkPool threads;  // Places bounds their number
+  WorkPool threads;  // ConnectionSlots bounds their number
 };
 
 class HttpServer::Seat final : public ConnectionSeat {
  public:
-  Seat(State& state, const Accepted& client) : state_{state}, places_{client.listener->places}, id_{client.id} {}
+  Seat(State& state, const Accepted& client) : state_{state}, slots_{client.listener->slots}, id_{client.id} {}
   Result<void> admit() override {
     if (admitted_) return {};
     const MutexLock lock{state_.mutex};
-    Result<void> made = places_.make_user(id_);
+    Result<void> made = slots_.make_user(id_);
     admitted_ = static_cast<bool>(made);
     return made;
   }
   Result<void> follow() override {
     const MutexLock lock{state_.mutex};
-    return places_.make_follower(id_);
+    return slots_.make_follower(id_);
   }
   void end_following() override {
     const MutexLock lock{state_.mutex};
-    places_.end_following(id_);
+    slots_.end_following(id_);
   }
 
  private:
   State& state_;
-  Places& places_;
-  const Places::Id id_;
+  ConnectionSlots& slots_;
+  const ConnectionSlots::Id id_;
   bool admitted_ = false;
 };
 
@@ -143,14 +145,14 @@ void HttpServer::State::note_failed_handshake(const Accepted& client, const Refu
   std::size_t cases = 0;
   {
     const MutexLock lock{mutex};
-    was_closed = client.listener->places.kind_of(client.id) == Places::Kind::closed;
+    was_closed = client.listener->slots.kind_of(client.id) == ConnectionSlots::Kind::closed;
     cases = client.listener->failed_handshakes.count_case();
   }
   if (cases > 0)
     spdlog::info("http: TLS handshake failed client={} error={:?} failures_since_last_message={}", client.address,
                  was_closed ? std::string{"it took too long, or too many clients wait"} : why.text, cases);
-  if (!was_closed && why.code == Errc::unauthenticated && options.on_stranger)
-    options.on_stranger(client.address, why.text);
+  if (!was_closed && why.code == Errc::unauthenticated && options.on_unauthenticated)
+    options.on_unauthenticated(client.address, why.text);
 }
 
 void HttpServer::State::serve_client(const Accepted& client) {
@@ -173,21 +175,22 @@ void HttpServer::State::serve_client(const Accepted& client) {
 
 Listener& HttpServer::State::add_listener(Tls tls, bool is_tcp) {
   const MutexLock lock{mutex};
-  listeners.push_back({Places{limits_of(options)}, std::move(tls), is_tcp});
+  listeners.push_back({ConnectionSlots{limits_of(options)}, std::move(tls), is_tcp});
   return listeners.back();
 }
 
 void HttpServer::State::shut(int how) {
-  for (const Listener& each : listeners) each.places.shut_all(how);
+  for (const Listener& each : listeners) each.slots.shut_all(how);
 }
 
 bool HttpServer::State::start(Accepted client) {
-  Places& places = client.listener->places;
+  ConnectionSlots& slots = client.listener->slots;
   UniqueFd duplicate{::fcntl(client.fd, F_DUPFD_CLOEXEC, 0)};
   if (!duplicate) return false;
-  const Places::Kind kind = client.refusal.empty() ? Places::Kind::user : Places::Kind::refused;
-  client.id = client.listener->is_tcp ? places.enter_stranger(std::move(duplicate), client.address)
-                                      : places.enter(std::move(duplicate), kind);
+  const ConnectionSlots::Kind kind =
+      client.refusal.empty() ? ConnectionSlots::Kind::user : ConnectionSlots::Kind::refused;
+  client.id = client.listener->is_tcp ? slots.enter_unauthenticated(std::move(duplicate), client.address)
+                                      : slots.enter(std::move(duplicate), kind);
   ++running;
   threads.post([this, client = std::move(client)] {
     const std::shared_ptr<void> leaves{nullptr, [&](void*) { leave(client); }};  // also after an exception
@@ -199,9 +202,9 @@ bool HttpServer::State::start(Accepted client) {
 void HttpServer::State::leave(const Accepted& client) {
   Listener& listener = *client.listener;
   const MutexLock lock{mutex};
-  const bool was_full = listener.places.count(Places::Kind::closed) >= kClosedMax;
-  listener.places.leave(client.id);
-  if (was_full && listener.places.count(Places::Kind::closed) < kClosedMax)
+  const bool was_full = listener.slots.count(ConnectionSlots::Kind::closed) >= kClosedMax;
+  listener.slots.leave(client.id);
+  if (was_full && listener.slots.count(ConnectionSlots::Kind::closed) < kClosedMax)
     watcher.post([&listener] { listener.acceptor->resume(); });
   if (--running == 0) idle.notify_all();
 }
@@ -212,9 +215,9 @@ void HttpServer::State::admit(Listener& listener, int fd, std::string refusal, s
   const std::optional<std::uint32_t> uid = listener.is_tcp ? user_of_tcp_peer(fd) : std::nullopt;
   {
     const MutexLock lock{mutex};
-    if (const Result<void> room = listener.places.has_room_for_user(); !room && !listener.is_tcp && refusal.empty())
+    if (const Result<void> room = listener.slots.has_room_for_user(); !room && !listener.is_tcp && refusal.empty())
       refusal = room.refusal().text;
-    const bool has_room = refusal.empty() || listener.places.count(Places::Kind::refused) < kRefusalsMax;
+    const bool has_room = refusal.empty() || listener.slots.count(ConnectionSlots::Kind::refused) < kRefusalsMax;
     if (!stopping && has_room && start({&listener, 0, fd, address, refusal, std::move(peer), uid})) return;
   }
   if (refusal.empty()) refusal = stopping ? "the daemon is stopping" : "no thread or file is left for a new connection";
@@ -227,18 +230,18 @@ void HttpServer::State::admit(Listener& listener, int fd, std::string refusal, s
 void HttpServer::State::accepted(Listener& listener, int fd) {
   admit(listener, fd);
   if (!listener.is_tcp) return;
-  if (!listener.has_timer) close_late_strangers(listener);
+  if (!listener.has_timer) close_late_unauthenticated(listener);
   const MutexLock lock{mutex};
-  if (listener.places.count(Places::Kind::closed) >= kClosedMax) listener.acceptor->pause();
+  if (listener.slots.count(ConnectionSlots::Kind::closed) >= kClosedMax) listener.acceptor->pause();
 }
 
-void HttpServer::State::close_late_strangers(Listener& listener) {
+void HttpServer::State::close_late_unauthenticated(Listener& listener) {
   const MutexLock lock{mutex};
-  const std::optional<Places::Clock::time_point> next = listener.places.close_late_strangers();
+  const std::optional<ConnectionSlots::Clock::time_point> next = listener.slots.close_late_unauthenticated();
   listener.has_timer = next.has_value();
   if (!next) return;
-  const auto left = std::chrono::ceil<std::chrono::milliseconds>(*next - Places::Clock::now());
-  watcher.after(left.count(), [this, &listener] { close_late_strangers(listener); });
+  const auto left = std::chrono::ceil<std::chrono::milliseconds>(*next - ConnectionSlots::Clock::now());
+  watcher.after(left.count(), [this, &listener] { close_late_unauthenticated(listener); });
 }
 
 HttpServer::HttpServer(Options options) : state_{std::make_unique<State>(std::move(options))} {}

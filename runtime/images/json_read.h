@@ -1,4 +1,4 @@
-// Reading JSON that strangers wrote: a missing field or one of another type reads as empty, nothing throws.
+// Reading JSON that others wrote: a missing field or one of another type reads as empty, nothing throws.
 #pragma once
 #include <cstdint>
 #include <nlohmann/json.hpp>

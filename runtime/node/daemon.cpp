@@ -44,7 +44,6 @@
 #include "runtime/node/daemon_log.h"
 #include "runtime/node/daemon_networks.h"
 #include "runtime/node/daemon_signals.h"
-#include "runtime/node/figures/usage_sampler.h"
 #include "runtime/node/host_facts.h"
 #include "runtime/node/last_changes.h"
 #include "runtime/node/manager_calls.h"
@@ -54,6 +53,7 @@
 #include "runtime/node/process_memory.h"
 #include "runtime/node/reader_port.h"
 #include "runtime/node/root_lock.h"
+#include "runtime/node/usage/usage_sampler.h"
 #include "runtime/swarm/node_file.h"
 #include "runtime/swarm/swarm_node.h"
 #include "runtime/system/http/http_fetch.h"
@@ -206,7 +206,9 @@ SwarmParts Daemon::swarm_parts() {
           end_for_unusable_log,
           catalog_.get(),
           access_log_.get(),
-          [this](const std::string& from, NodeAccess access) { access_log_->note_stranger(from, std::move(access)); },
+          [this](const std::string& from, NodeAccess access) {
+            access_log_->note_unauthenticated(from, std::move(access));
+          },
           entry_.get(),
           [this](const wire::Connect& who) { return manager_calls_.connect(who); }};
 }

@@ -8,8 +8,8 @@
 
 #include "events/domain/task_state.h"
 #include "runtime/node/certificate_metrics.h"
-#include "runtime/node/figures/cluster_metrics.h"
-#include "runtime/node/figures/usage_metrics.h"
+#include "runtime/node/usage/cluster_metrics.h"
+#include "runtime/node/usage/usage_metrics.h"
 #include "runtime/node/volume_metrics.h"
 #include "runtime/query/spec_owners.h"
 #include "runtime/system/system_ports.h"

@@ -184,7 +184,7 @@ void NodeCatalog::leader_lost() {
 void NodeCatalog::joined(const std::string& node_id) {
   const MutexLock lock{mutex_};
   alone_ = false;
-  if (parts_.served) parts_.served->node_is(node_id);
+  if (parts_.served) parts_.served->set_node(node_id);
 }
 
 void NodeCatalog::alone() {
@@ -205,7 +205,7 @@ void NodeCatalog::show_own() {
     *all->add_containers() = container;
     all->mutable_containers()->rbegin()->set_node_id(self.id());
   }
-  parts_.served->node_is(self.id());
+  parts_.served->set_node(self.id());
   parts_.served->take(std::move(all));
 }
 

@@ -44,7 +44,7 @@ void read_now(const char* part, LogIndex index) {
 void say(std::string_view text) { static_cast<void>(!::write(STDOUT_FILENO, text.data(), text.size())); }
 
 // Calls only functions that are allowed in a signal handler.
-void tell_crash(int /*signal*/) {
+void report_crash(int /*signal*/) {
   std::array<char, 64> line{};
   std::size_t at = line.size();
   const auto put_before = [&](std::string_view text) {
@@ -70,7 +70,7 @@ void prepare_for_a_crash() {
   const rlimit none{0, 0};
   ::setrlimit(RLIMIT_CORE, &none);  // the data key is in memory
   ::prctl(PR_SET_DUMPABLE, 0);
-  for (const int signal : {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL}) std::signal(signal, &tell_crash);
+  for (const int signal : {SIGSEGV, SIGBUS, SIGABRT, SIGFPE, SIGILL}) std::signal(signal, &report_crash);
 }
 
 std::optional<DataKey> read_key() {

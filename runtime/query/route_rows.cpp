@@ -31,7 +31,7 @@ std::string RouteRow::problem(const RouteStatus& status) const {
 
 void add_route_rows(const Service& service, RouteRows& rows) {
   for (const RouteSpec& spec : route::routes_of(service.spec()))
-    for (const std::string& host_path : route::places_of(spec)) rows[host_path] = {&service, spec};
+    for (const std::string& host_path : route::host_paths_of(spec)) rows[host_path] = {&service, spec};
 }
 
 }  // namespace skein

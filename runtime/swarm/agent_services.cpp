@@ -80,7 +80,7 @@ void AgentServices::start(const NodeFile& file, std::vector<FoundContainer> foun
   node.managers = file.managers;
   node.ignored_managers = ignored_managers(file);
   node.on_news = [this](const wire::SwarmNews& news) {
-    role_.input([&news](plan::RoleMachine& machine) { machine.hear(news); });
+    role_.input([&news](plan::RoleMachine& machine) { machine.on_news(news); });
     renewal_.follow(news);
     if (news.drill_since() != 0) note_drill(parts_.settings.data_root, parts_.dir(), news.drill_since());
     if (!news.has_role() && !news.warning().empty()) removal_watch_.leader_is_missing();

@@ -1,5 +1,5 @@
 #include "runtime/swarm/manager_services.h"
-#include "runtime/acme/site_crypto.h"
+#include "runtime/acme/certificate_crypto.h"
 
 #include <spdlog/spdlog.h>
 
@@ -181,8 +181,8 @@ Result<void> ManagerServices::start(const NodeFile& file, plan::LogStart start) 
   manager.signed_sizes = [heads = heads_.get()] { return heads->signed_sizes(); };
   acme_ = std::make_shared<acme::AcmeService>(
       acme::DnsPrograms{parts_.settings.dns_programs, parts_.dir() + "/acme-dns.log"});
-  manager.certificates =
-      std::make_shared<const CertificatePorts>(CertificatePorts{std::make_shared<acme::OpenSslSiteCrypto>(), acme_});
+  manager.certificates = std::make_shared<const CertificatePorts>(
+      CertificatePorts{std::make_shared<acme::OpenSslCertificateCrypto>(), acme_});
   manager.on_state = [keys = keys_.get(), revocations = revocations_](const View& view) {
     keys->restart(view);
     revocations->restart(view);

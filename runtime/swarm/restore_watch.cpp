@@ -25,7 +25,7 @@ RestoreWatch::RestoreWatch(const NodeFile& own, const NodeIdentity& identity, En
 void RestoreWatch::ask_former_managers() {
   const std::vector<std::string> working = working_managers(client_, former_, identity_.credentials()->roots_pem);
   bool again = false;
-  role_.input([&](plan::RoleMachine& machine) { again = machine.hear_former_managers(working); });
+  role_.input([&](plan::RoleMachine& machine) { again = machine.on_former_managers(working); });
   if (again) asker_.post_after(kAskFormerEvery, [this] { ask_former_managers(); });
 }
 
@@ -33,7 +33,7 @@ void RestoreWatch::ask_former_managers() {
 void RestoreWatch::ask_original(std::chrono::seconds silent_for) {
   const bool answers = static_cast<bool>(client_.find_majority(original_addr_, identity_.credentials()->roots_pem));
   bool again = false;
-  role_.input([&](plan::RoleMachine& machine) { again = machine.hear_original(answers); });
+  role_.input([&](plan::RoleMachine& machine) { again = machine.on_original(answers); });
   if (!again) return;
   const std::chrono::seconds pause =
       answers ? kAskOriginalEvery : std::clamp(silent_for / 10, kAskOriginalEvery, kAskOriginalAtLeastEvery);

@@ -15,13 +15,13 @@ class ServiceManager {
   explicit ServiceManager(std::string socket = {}) : socket_{std::move(socket)} {}
   const std::string& socket() const { return socket_; }
 
-  void ready() const { tell("READY=1"); }
+  void ready() const { notify("READY=1"); }
   void reloading() const;  // lasts until ready()
-  void stopping() const { tell("STOPPING=1"); }
-  void extend_timeout() const { tell("EXTEND_TIMEOUT_USEC=90000000"); }  // the stop may take 90 s from this moment
+  void stopping() const { notify("STOPPING=1"); }
+  void extend_timeout() const { notify("EXTEND_TIMEOUT_USEC=90000000"); }  // the stop may take 90 s from this moment
 
  private:
-  void tell(std::string_view state) const;
+  void notify(std::string_view state) const;
   std::string socket_;  // a path, or an abstract name after '@'
 };
 

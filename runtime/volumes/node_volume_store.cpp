@@ -74,7 +74,7 @@ class DiskVolumeStore final : public NodeVolumeStore {
   std::shared_ptr<VolumeAuthority> authority() const { return *authority_.get(); }
   std::string note_path(const std::string& id) const { return notes_ + "/" + id + kNoteSuffix; }
   Result<void> write_note(const VolumeNote& note) const;
-  BackupSite backup_site() {
+  BackupContext backup_context() {
     return {backup_scratch_, {}, options_.write_manager_backup, {}, options_.is_drill(), &peers_};
   }
   Result<void> open_port();
@@ -197,19 +197,19 @@ void DiskVolumeStore::run(BackupOrder job, Done<std::string> done) {
   const BackupOrder::Kind kind = job.kind();
   WorkPool& pool = kind == BackupOrder::PLAIN ? plain_storer_ : kind == BackupOrder::FETCH ? plain_fetcher_ : streams_;
   answer(pool, std::move(done), [this, job = std::move(job)]() -> Result<std::string> {
-    BackupSite site = backup_site();
+    BackupContext context = backup_context();
     if (job.kind() == BackupOrder::FETCH) {
-      const Result<void> fetched = plain_.fetch(job, site);
+      const Result<void> fetched = plain_.fetch(job, context);
       return fetched ? Result<std::string>{std::string{}} : fetched.refusal();
     }
-    if (job.kind() == BackupOrder::PLAIN) return plain_.store(job, std::move(site));
-    if (job.kind() == BackupOrder::CLUSTER && options_.images) site.images = options_.images(*gate_);
+    if (job.kind() == BackupOrder::PLAIN) return plain_.store(job, std::move(context));
+    if (job.kind() == BackupOrder::CLUSTER && options_.images) context.images = options_.images(*gate_);
     if (job.kind() == BackupOrder::VOLUME) {
       const Result<std::string> folder = pools_.snapshot_folder(job.volume_id(), job.snapshot());
       if (!folder) return folder.refusal();
-      site.snapshot = *folder;
+      context.snapshot = *folder;
     }
-    return run_backup_order(job, site, *gate_);
+    return run_backup_order(job, context, *gate_);
   });
 }
 
@@ -223,10 +223,10 @@ void DiskVolumeStore::greet(VolumePeer peer, VolumeGreeting greeting, std::int64
 }
 
 void DiskVolumeStore::probe(std::string host, std::int64_t timeout_ns, std::function<void(MachineAnswer)> done) {
-  const Done<MachineAnswer> tell = [done = std::move(done)](const Result<MachineAnswer>& result) {
+  const Done<MachineAnswer> notify = [done = std::move(done)](const Result<MachineAnswer>& result) {
     done(result ? *result : MachineAnswer::unknown);
   };
-  answer(leases_, tell, [host = std::move(host), timeout_ns]() -> Result<MachineAnswer> {
+  answer(leases_, notify, [host = std::move(host), timeout_ns]() -> Result<MachineAnswer> {
     return probe_machine(host, std::chrono::nanoseconds{timeout_ns});
   });
 }
@@ -289,7 +289,7 @@ Result<void> DiskVolumeStore::relay(VolumeAuthority& actor, const IncomingTransf
   bool is_first = false;
   Watcher::call([&] { is_first = relaying_.insert(order->key()).second; });
   if (!is_first) return Refusal{Errc::unavailable, "an earlier call for this backup has not ended"};
-  const Result<void> done = caught([&] { return relay_backup(*order, transfer, backup_site(), *gate_); });
+  const Result<void> done = caught([&] { return relay_backup(*order, transfer, backup_context(), *gate_); });
   Watcher::call([&] { relaying_.erase(order->key()); });
   return done;
 }

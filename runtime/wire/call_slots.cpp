@@ -11,9 +11,9 @@ CallSlots::Slot CallSlots::take(std::atomic<int>& taken, int max) {
   return nullptr;
 }
 
-CallSlots::Slot CallSlots::for_stranger(const std::string& from) {
+CallSlots::Slot CallSlots::for_unauthenticated(const std::string& from) {
   Slot of_address = take(by_address_.at(std::hash<std::string>{}(from) % kAddressCounters), kPerAddressMax);
-  Slot of_all = of_address ? take(strangers_, kStrangersMax) : nullptr;
+  Slot of_all = of_address ? take(unauthenticated_, kUnauthenticatedMax) : nullptr;
   if (!of_all) return nullptr;
   return std::make_shared<std::pair<Slot, Slot>>(std::move(of_address), std::move(of_all));
 }

@@ -15,16 +15,16 @@ namespace skein {
 namespace {
 
 // A place in gRPC's source, found by the hash of its file and line. All threads of gRPC write.
-struct GrpcLogPlace {
+struct GrpcLogLocation {
   std::atomic<std::chrono::steady_clock::rep> silent_until{0};
   std::atomic<std::size_t> cases{0};
 };
 
 // gRPC's threads outlive the static objects, among them spdlog's. So this uses none that has a destructor.
 void write_grpc_message(gpr_log_func_args* message) {
-  static std::array<GrpcLogPlace, 1024> places;
+  static std::array<GrpcLogLocation, 1024> places;
   const std::size_t hash = std::hash<std::string_view>{}(message->file) + static_cast<std::size_t>(message->line);
-  GrpcLogPlace& place = places.at(hash % places.size());
+  GrpcLogLocation& place = places.at(hash % places.size());
   ++place.cases;
   const auto now = std::chrono::steady_clock::now().time_since_epoch();
   auto until = place.silent_until.load();

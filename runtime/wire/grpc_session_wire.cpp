@@ -48,7 +48,7 @@ class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::
 
   void OnReadDone(bool ok) override {
     if (!ok) {
-      tell_ = line_->close({});
+      notify_ = line_->close({});
       return;
     }
     told_->put(std::make_shared<wire::ToAgent>(std::move(message_)));
@@ -57,8 +57,8 @@ class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::
   }
   void OnWriteDone(bool) override { line_->written(); }
   void OnDone(const grpc::Status& status) override {
-    const bool ours = tell_ && !tell_->text.empty();
-    if (tell_ && !calls_->ending()) told_->end(ours ? *tell_ : refusal_of(status, addr_));
+    const bool ours = notify_ && !notify_->text.empty();
+    if (notify_ && !calls_->ending()) told_->end(ours ? *notify_ : refusal_of(status, addr_));
     delete this;
   }
 
@@ -81,7 +81,7 @@ class SessionCall final : public grpc::ClientBidiReactor<wire::FromAgent, wire::
   grpc::ClientContext context_;
   std::optional<LiveCalls::Entry> entry_;
   wire::ToAgent message_;
-  std::optional<Refusal> tell_;
+  std::optional<Refusal> notify_;
 };
 
 class EndedSession final : public Sink<wire::FromAgent> {

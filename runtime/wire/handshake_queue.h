@@ -2,7 +2,7 @@
 //
 // gRPC serves all its sockets in turn. If a thousand nodes connected at once, no handshake would end before its client
 // gave up, and all other calls would wait as long. The newest connection goes first, because its client has the most
-// time left. One whose client has gone costs no handshake. If too many wait, one is closed (stranger_list.h).
+// time left. One whose client has gone costs no handshake. If too many wait, one is closed (unauthenticated_list.h).
 // Threads: any. The functions given to it are called one at a time, and not after stop().
 #pragma once
 #include <cstddef>
@@ -12,7 +12,7 @@
 #include <utility>
 
 #include "events/base/unique_fd.h"
-#include "runtime/input/stranger_list.h"
+#include "runtime/input/unauthenticated_list.h"
 #include "runtime/system/work_pool.h"
 
 namespace skein {
@@ -39,9 +39,9 @@ class HandshakeQueue {
 
   const std::function<std::size_t()> behind_;
   // Used only by jobs of owner_:
-  StrangerList list_{within_open_files(kTotalMax, 8), kOfAddressMax};
-  StrangerList::Id last_ = 0;
-  std::map<StrangerList::Id, Pending> waiting_;  // a timer is set while there are any
+  UnauthenticatedList list_{within_open_files(kTotalMax, 8), kOfAddressMax};
+  UnauthenticatedList::Id last_ = 0;
+  std::map<UnauthenticatedList::Id, Pending> waiting_;  // a timer is set while there are any
   WorkPool owner_{1};
 };
 

@@ -192,7 +192,7 @@ void PeerLink::flushed(Stream& stream, bool has_succeeded) {
   const MutexLock lock{mutex_};
   stream.flushing = false;
   if (!has_succeeded) drop_direct(stream);
-  go_on(stream);
+  resume(stream);
 }
 
 // Lets go of the stream: what it is writing still goes out.
@@ -216,10 +216,10 @@ void PeerLink::opened(Stream& stream) {
 void PeerLink::written(Stream& stream) {
   const MutexLock lock{mutex_};
   stream.writing = false;
-  go_on(stream);
+  resume(stream);
 }
 
-void PeerLink::go_on(Stream& stream) {
+void PeerLink::resume(Stream& stream) {
   if (stream.over) return;
   if (&stream != stream_) return stream.end_if_idle();
   pump();

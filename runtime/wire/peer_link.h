@@ -50,7 +50,7 @@ class PeerLink : public std::enable_shared_from_this<PeerLink> {
   void renew_channel() REQUIRES(mutex_);
   void pump() REQUIRES(mutex_);
   wire::RaftBatch next_batch() REQUIRES(mutex_);
-  void go_on(Stream& stream) REQUIRES(mutex_);
+  void resume(Stream& stream) REQUIRES(mutex_);
   void retire() REQUIRES(mutex_);
   void connect_directly(Stream& stream) REQUIRES(mutex_);
   void send_directly(Stream& stream) REQUIRES(mutex_);

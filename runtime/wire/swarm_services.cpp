@@ -183,7 +183,7 @@ class SessionStream final : public SessionService::Reactor, public SendLine<wire
   }
   void abort() override { context_.TryCancel(); }
   void close(const Refusal& why) {
-    if (const auto tell = answers_->close(why)) has_answered_ ? told_->end(*tell) : told_->cancel(*tell);
+    if (const auto status = answers_->close(why)) has_answered_ ? told_->end(*status) : told_->cancel(*status);
   }
 
   const CallAuthorizer& authorizer_;

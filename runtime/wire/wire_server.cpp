@@ -18,7 +18,7 @@
 #include "runtime/wire/handshake_queue.h"
 #include "runtime/wire/heads/head_service.h"
 #include "runtime/wire/images/image_service.h"
-#include "runtime/wire/stranger_connections.h"
+#include "runtime/wire/unauthenticated_connections.h"
 
 namespace skein {
 namespace {
@@ -38,7 +38,7 @@ struct Limits {
 };
 constexpr Limits kForNodes{Callers::certified, kMessageBytesMax, 0, 0, 0};
 constexpr Limits kForImages{Callers::certified, 4 * 1024 * 1024, 16, 30'000, 0};
-constexpr Limits kForStrangers{Callers::all, 4 * 1024 * 1024, 16, 30'000, 128 * 1024 * 1024};
+constexpr Limits kForUnauthenticated{Callers::all, 4 * 1024 * 1024, 16, 30'000, 128 * 1024 * 1024};
 
 void set_limits(grpc::ServerBuilder& builder, const Limits& limits) {
   builder.SetMaxReceiveMessageSize(limits.message_bytes);
@@ -100,9 +100,9 @@ struct WireServer::State {
   explicit State(const Options& options)
       : credentials{options.credentials},
         authorizer{{options.credentials, options.revocations, options.clock, options.versions, options.filter,
-                    [this](const std::string& peer) { strangers.is_of_node(peer); }}},
+                    [this](const std::string& peer) { unauthenticated.is_of_node(peer); }}},
         for_nodes{options, authorizer, calls, direct, options.only_images ? kForImages : kForNodes} {
-    if (!options.only_images) for_strangers.emplace(options, authorizer, calls, direct, kForStrangers);
+    if (!options.only_images) for_unauthenticated.emplace(options, authorizer, calls, direct, kForUnauthenticated);
   }
 
   void take(int fd, const std::string& server_name) {
@@ -110,23 +110,24 @@ struct WireServer::State {
     const int on = 1;
     ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
     const bool names_this_node = server_name == credentials()->self.node_id;
-    Face& face = names_this_node || server_name == kManagerForNodes || !for_strangers ? for_nodes : *for_strangers;
-    const auto start = [this, &face, arrival = strangers.next_arrival()](UniqueFd socket) {
-      strangers.add(socket.get(), arrival);
+    Face& face =
+        names_this_node || server_name == kManagerForNodes || !for_unauthenticated ? for_nodes : *for_unauthenticated;
+    const auto start = [this, &face, arrival = unauthenticated.next_arrival()](UniqueFd socket) {
+      unauthenticated.add(socket.get(), arrival);
       face.take(socket.release());
     };
     if (names_this_node) return start(UniqueFd{fd});  // other managers do, and an election must not wait
-    handshakes.add(UniqueFd{fd}, StrangerConnections::address_of(fd), start);
+    handshakes.add(UniqueFd{fd}, UnauthenticatedConnections::address_of(fd), start);
   }
 
   const CredentialsSource credentials;
-  StrangerConnections strangers;
+  UnauthenticatedConnections unauthenticated;
   const CallAuthorizer authorizer;
   BlockingCalls calls;
   DirectServer direct;
   Face for_nodes;
-  std::optional<Face> for_strangers;
-  HandshakeQueue handshakes{[this] { return strangers.count_unread(); }};
+  std::optional<Face> for_unauthenticated;
+  HandshakeQueue handshakes{[this] { return unauthenticated.count_unread(); }};
   std::unique_ptr<Acceptor> acceptor;
 };
 
@@ -135,7 +136,7 @@ WireServer::WireServer(std::unique_ptr<State> state) : state_{std::move(state)} 
 Result<std::unique_ptr<WireServer>> WireServer::start(Options options) {
   limit_grpc_log();
   auto state = std::make_unique<State>(options);
-  if (!state->for_nodes.started() || (state->for_strangers && !state->for_strangers->started()))
+  if (!state->for_nodes.started() || (state->for_unauthenticated && !state->for_unauthenticated->started()))
     return Refusal{Errc::fault, "the server for other nodes could not be started"};
   auto acceptor = Acceptor::listen(options.listen,
                                    [taker = state.get()](int fd, const std::string& name) { taker->take(fd, name); });
@@ -149,7 +150,7 @@ int WireServer::port() const { return state_->acceptor->port(); }
 void WireServer::stop() {
   state_->acceptor->stop();
   state_->handshakes.stop();
-  if (state_->for_strangers) state_->for_strangers->stop();
+  if (state_->for_unauthenticated) state_->for_unauthenticated->stop();
   state_->for_nodes.stop();
   state_->direct.stop();
 }

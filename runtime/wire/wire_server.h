@@ -8,10 +8,10 @@
 // stop the actor system first. Errors: fault, with the address. Threads: start and stop from any but gRPC's; stop more
 // than once.
 //
-// Strangers cost little: what they send is read by a server of their own, with small messages, few streams and a bound
-// on its memory. A client names whom it wants to speak to before anything else (acceptor.h): who names this node, or
-// kManagerForNodes, must show a certificate in the handshake, and may send large messages. Whoever names kAnyManager
-// may have none.
+// Unauthenticated clients cost little: what they send is read by a server of their own, with small messages, few
+// streams and a bound on its memory. A client names whom it wants to speak to before anything else (acceptor.h): who
+// names this node, or kManagerForNodes, must show a certificate in the handshake, and may send large messages. Whoever
+// names kAnyManager may have none.
 #pragma once
 #include <memory>
 #include <string>

@@ -50,7 +50,7 @@ class AccessReportsTest : public testing::Test {
       access.mutable_access()->set_at_ns(at_ns + i);
       access.mutable_access()->set_program(std::string(200, 'x'));
     }
-    node.actors.tell(worker->session, ReportAccesses{std::move(report)});
+    node.actors.notify(worker->session, ReportAccesses{std::move(report)});
     node.actors.pass(100ms);
   }
   std::vector<RecordPtr> records_with(Event::BodyCase kind) {

@@ -34,10 +34,10 @@ class AgentTest : public testing::Test {
     mesh = actors.root(spawn_mesh(actors.system(), {&plane, sandboxes, false}));
     const auto world = std::make_shared<const World>(World{&clock, {}, {}});
     agent = actors.root(spawn_agent(actors.system(), {std::move(found), &executor, mesh, world}));
-    executor.on_exit([this](ContainerExit exit) { actors.tell(agent, ContainerExited{std::move(exit)}); });
+    executor.on_exit([this](ContainerExit exit) { actors.notify(agent, ContainerExited{std::move(exit)}); });
     actors.run();
   }
-  void open_session() { actors.tell(agent, SessionOpened{session}); }
+  void open_session() { actors.notify(agent, SessionOpened{session}); }
 
   static AssignedTask task(const std::string& id, TaskState desired = TASK_RUNNING, TaskState status = TASK_ASSIGNED) {
     AssignedTask task;
@@ -52,7 +52,7 @@ class AgentTest : public testing::Test {
     assignments->set_complete(complete);
     for (const AssignedTask& one : tasks) *assignments->add_update() = one;
     for (const std::string& id : removed) assignments->add_remove(id);
-    actors.tell(agent, AssignmentsFor{std::move(assignments)});
+    actors.notify(agent, AssignmentsFor{std::move(assignments)});
   }
   static FoundContainer container(const std::string& id) {
     FoundContainer found;
@@ -284,7 +284,7 @@ class MeshTest : public testing::Test {
     auto changes = std::make_shared<NetworkChanges>();
     changes->set_index(index);
     changes->set_complete(complete);
-    actors.tell(mesh, NetworkChangesFor{std::move(changes)});
+    actors.notify(mesh, NetworkChangesFor{std::move(changes)});
   }
 
   FakePlane plane;
@@ -317,14 +317,14 @@ TEST_F(MeshTest, ManySandboxesAreMadeInGroupsThatDouble) {
 
 TEST_F(MeshTest, QuietIsToldOnceTheKernelIsTrueToIt) {
   attach("t1");
-  actors.tell(mesh, MeshServe{TaskId{"t1"}, true, {}});
+  actors.notify(mesh, MeshServe{TaskId{"t1"}, true, {}});
   heard.clear();
   caf::anon_send(mesh, MeshServe{TaskId{"t1"}, false, user});
   actors.run();
   EXPECT_EQ(heard, std::vector<std::string>{"quiet"});
   EXPECT_FALSE(plane.wanted("t1")->serving);
   const std::size_t applied = plane.applied.size();
-  actors.tell(mesh, MeshServe{TaskId{"t1"}, false, user});
+  actors.notify(mesh, MeshServe{TaskId{"t1"}, false, user});
   EXPECT_EQ(heard.size(), 2U) << "it is so already: answered without an apply";
   EXPECT_EQ(plane.applied.size(), applied);
 }
@@ -333,8 +333,8 @@ TEST_F(MeshTest, ATaskWithoutPortsOrNetworksServesWithoutAnApply) {
   attach("t1", 0);
   actors.run();
   const std::size_t applied = plane.applied.size();
-  actors.tell(mesh, MeshServe{TaskId{"t1"}, true, {}});
-  actors.tell(mesh, MeshServe{TaskId{"t1"}, false, user});
+  actors.notify(mesh, MeshServe{TaskId{"t1"}, true, {}});
+  actors.notify(mesh, MeshServe{TaskId{"t1"}, false, user});
   EXPECT_EQ(heard.back(), "quiet");
   EXPECT_EQ(plane.applied.size(), applied);
 }
@@ -365,7 +365,7 @@ TEST_F(MeshTest, ARefusalOfThePlaneIsTold) {
 TEST_F(MeshTest, WhatIsDetachedIsNoLongerWanted) {
   attach("t1");
   attach("t2");
-  actors.tell(mesh, MeshDetach{TaskId{"t1"}});
+  actors.notify(mesh, MeshDetach{TaskId{"t1"}});
   EXPECT_EQ(plane.wanted("t1"), nullptr);
   ASSERT_NE(plane.wanted("t2"), nullptr);
 }

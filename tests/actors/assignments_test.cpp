@@ -101,7 +101,7 @@ TEST_F(AssignmentsTest, ANodeThatIsLeftWithLessMemoryGivesUpWhatDoesNotFitAnyMor
   HelloChanged changed;
   *changed.hello.mutable_description() = described(first->id);
   changed.hello.mutable_description()->mutable_resources()->set_memory_bytes(2LL << 30);
-  node.actors.tell(first->session, changed);
+  node.actors.notify(first->session, changed);
   node.actors.pass(10s);
   EXPECT_EQ(first->executor.running(), 0U);
   EXPECT_EQ(second->executor.running(), 2U);

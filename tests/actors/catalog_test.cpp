@@ -100,7 +100,7 @@ TEST_F(CatalogTest, StandaloneContainersOfOtherNodesAreThereAndSurviveAChangeOfL
   CatalogContainer& container = *changed.add_containers();
   container.set_id("c1");
   container.add_services()->set_name("cache");
-  node.actors.tell(other->session, OwnContainersChanged{changed});
+  node.actors.notify(other->session, OwnContainersChanged{changed});
   node.actors.pass(100ms);
   EXPECT_TRUE(following.containers.contains("worker2/c1"));
   reporting.own = changed;

@@ -65,7 +65,7 @@ TEST_F(PeerTroubleTest, AFollowerWhoseDiskHangsSaysSo) {
   EXPECT_LE(took, 1s);
   EXPECT_THAT(said, HasSubstr("does not respond"));
   EXPECT_FALSE(seen(*swarm.leader(), slow).reachable);
-  slow.disk->go_on();
+  slow.disk->resume();
   swarm.pass_until("it follows again", [&] { return seen(*swarm.leader(), slow).reachable; });
   EXPECT_EQ(read(slow).second, "");
 }
@@ -97,7 +97,7 @@ TEST_F(PeerTroubleTest, AVoteOfWhoForgotElectsNobodyWhoLacksWhatWasAcknowledged)
   forgets.log->lose_unsynced(20);
   forgets.kill();
   leader.kill();
-  third->disk->go_on();
+  third->disk->resume();
   forgets.start(TestHost::Start::joins);
   swarm.pass(20s);
   if (TestHost* next = swarm.leader())

@@ -108,7 +108,7 @@ TEST_F(SessionTest, OnlyAnAttemptWithoutAnAnswerIsCancelled) {
   ASSERT_EQ(wire.calls.size(), 2U);
   EXPECT_TRUE(wire.calls[0]->cancelled);
   welcome(last(), 1);
-  actors.tell(session, LeaveSwarm{});
+  actors.notify(session, LeaveSwarm{});
   actors.run();
   EXPECT_TRUE(last().ended);
   EXPECT_FALSE(last().cancelled) << "the leader must get the last message";
@@ -138,7 +138,7 @@ TEST_F(SessionTest, MessagesInBothDirectionsReplaceHeartbeats) {
   for (std::uint64_t round = 1; round <= 30; ++round) {
     actors.pass(2s);
     say(call, [](wire::ToAgent& m) { m.mutable_assignments(); });
-    actors.tell(session, MeshIsTrue{round});
+    actors.notify(session, MeshIsTrue{round});
     actors.run();
   }
   EXPECT_EQ(call.count(wire::FromAgent::kHeartbeat), 1);
@@ -146,7 +146,7 @@ TEST_F(SessionTest, MessagesInBothDirectionsReplaceHeartbeats) {
   EXPECT_EQ(call.count(wire::FromAgent::kHeartbeat), 2);
   for (int second = 6; second <= 20; ++second) {
     EXPECT_FALSE(call.ended) << second;
-    actors.tell(session, MeshIsTrue{30});
+    actors.notify(session, MeshIsTrue{30});
     actors.pass(1s);
   }
   EXPECT_TRUE(call.ended) << "its own messages do not show that the leader is there";
@@ -228,9 +228,9 @@ TEST_F(SessionTest, PausesBetweenRoundsEvenWhenSessionsOpenAndEndAtOnce) {
 TEST_F(SessionTest, TheManagerOnThisNodeIsAskedFirstAndAtOnceWhenItLeads) {
   start({"a"});
   welcome(last(), 1);
-  actors.tell(session, EndpointChanged{std::shared_ptr<ManagerEndpoint>{&wire, [](ManagerEndpoint*) {}}});
+  actors.notify(session, EndpointChanged{std::shared_ptr<ManagerEndpoint>{&wire, [](ManagerEndpoint*) {}}});
   EXPECT_EQ(wire.calls.size(), 1U) << "a session that works is kept";
-  actors.tell(session, LookForLeader{Term{2}});
+  actors.notify(session, LookForLeader{Term{2}});
   ASSERT_EQ(wire.calls.size(), 2U);
   EXPECT_EQ(last().addr, "here");
   EXPECT_TRUE(wire.calls[0]->ended);
@@ -242,11 +242,11 @@ TEST_F(SessionTest, ReportsGoToWhoeverIsAttendedInBoundedMessages) {
   start({"a"});
   welcome(last(), 1);
   auto reports = std::make_shared<std::vector<TaskReport>>(2500);
-  actors.tell(to_session, Reports{reports});
+  actors.notify(to_session, Reports{reports});
   EXPECT_EQ(last().count(wire::FromAgent::kReports), 3);
   end(last());
   const std::size_t calls = wire.calls.size();
-  actors.tell(to_session, Reports{reports});
+  actors.notify(to_session, Reports{reports});
   EXPECT_EQ(wire.calls.size(), calls);
 }
 
@@ -268,9 +268,9 @@ TEST_F(SessionTest, SaysAgainWhatChangedAboutItselfAndSaysGoodbye) {
   welcome(last(), 1);
   HelloChanged changed;
   changed.hello.set_manager_addr("10.0.0.7:2377");
-  actors.tell(session, changed);
+  actors.notify(session, changed);
   EXPECT_EQ(last().said.back()->hello().manager_addr(), "10.0.0.7:2377");
-  actors.tell(session, LeaveSwarm{});
+  actors.notify(session, LeaveSwarm{});
   EXPECT_TRUE(last().said.back()->has_leaving());
   EXPECT_TRUE(last().ended);
 }

@@ -157,7 +157,7 @@ TEST_F(SessionsTest, WhatANodeSaysOfAnothersTaskIsNotWrittenDown) {
   *lie.mutable_status() = node->tasks().front()->status();
   lie.mutable_status()->set_state(TASK_FAILED);
   const auto say = [&](const TestAgent& agent) {
-    node->actors.tell(agent.session, Reports{std::make_shared<const std::vector<TaskReport>>(1, lie)});
+    node->actors.notify(agent.session, Reports{std::make_shared<const std::vector<TaskReport>>(1, lie)});
     node->actors.pass(1s);
   };
   const LogIndex before = node->log.last();
@@ -237,7 +237,7 @@ TEST_F(SessionsTest, ARemovedNodeStopsItsTasksAtOnceAndIsRefusedFromThenOn) {
 TEST_F(SessionsTest, ALeavingNodeIsDownWithoutAnyGrace) {
   swarm(2);
   serve(4);
-  node->actors.tell(agents[0]->session, LeaveSwarm{});
+  node->actors.notify(agents[0]->session, LeaveSwarm{});
   EXPECT_EQ(node->state_of("worker1"), NodeStatus::DOWN);
   node->actors.pass(1s);
   EXPECT_EQ(agents[1]->executor.running(), 4U);
@@ -341,14 +341,14 @@ class LogsTest : public SessionsTest {
     ReadLogs read{{}, std::make_shared<LogLineQueue>()};
     read.order.set_id(order);
     read.order.set_node_id(node_id);
-    node->actors.tell(session, read);
+    node->actors.notify(session, read);
     return read.inbox;
   }
   void credit(const std::string& order, std::uint32_t messages) {
     GiveLogCredit given;
     given.credit.set_order_id(order);
     given.credit.set_messages(messages);
-    node->actors.tell(node->session, given);
+    node->actors.notify(node->session, given);
   }
   std::string next(LogLineQueue& inbox) {
     node->actors.run();

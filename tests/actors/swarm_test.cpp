@@ -245,7 +245,7 @@ TEST(SwarmTest, ALeaderWhoseDiskHangsIsReplaced) {
   EXPECT_GE(waited, 9s) << "a busy disk is no reason";
   TestHost& other = old.id() == swarm.host(1).id() ? swarm.host(2) : swarm.host(1);
   EXPECT_EQ(swarm.done(other, create_service("more")).code(), 0U);
-  old.disk->go_on();
+  old.disk->resume();
   swarm.pass_until("it is answered", [&] { return told->has_value(); });
   EXPECT_EQ((*told)->code(), 0U) << (*told)->text();
   swarm.expect_agreement();
@@ -259,7 +259,7 @@ TEST(SwarmTest, TheOnlyManagerSaysSoWhenItsDiskHangs) {
   EXPECT_EQ(outcome.code(), code(Errc::outcome_unknown));
   EXPECT_NE(outcome.text().find("the disk that holds the event log does not respond"), std::string::npos)
       << outcome.text();
-  swarm.host(1).disk->go_on();
+  swarm.host(1).disk->resume();
   EXPECT_EQ(swarm.done(swarm.host(1), create_service("more")).code(), 0U);
   swarm.host(1).read([](const View& view) { EXPECT_TRUE(has_service(view, "web")) << "it happened after all"; });
 }

@@ -14,14 +14,14 @@ class TestDisk final : public LogDisk {
   explicit TestDisk(EventLog& log) : LogDisk{log}, log_{log} {}
 
   void hang() { hangs_ = true; }
-  void go_on() {
+  void resume() {
     hangs_ = false;
     for (const auto& append : std::exchange(waiting_, {})) append();
   }
 
   void append(std::shared_ptr<const AppendGroup> group, Done done) override {
     waiting_.emplace_back([this, group = std::move(group), done = std::move(done)] { done(log_.append(*group)); });
-    if (!hangs_) go_on();
+    if (!hangs_) resume();
   }
   void beside(std::function<void(EventLog&)> work) override { work(log_); }
   void between_appends(std::function<void(EventLog&)> work) override { work(log_); }

@@ -72,7 +72,7 @@ void TestHost::start_agent() {
                    hello(false),
                    &parts_.net.sessions(parts_.id),
                    managers,
-                   [this](const wire::SwarmNews& news) { role_->hear(news); },
+                   [this](const wire::SwarmNews& news) { role_->on_news(news); },
                    AgentSession{agent},
                    NetworkFollower{mesh},
                    world};

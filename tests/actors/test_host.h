@@ -66,7 +66,7 @@ class TestHost {
   // Its timers see `time` pass, as its clock runs. A process that is stopped sees all of it when it goes on.
   void pass(std::chrono::milliseconds time);
   void stop() { stopped_ = true; }
-  void go_on() { stopped_ = false; }
+  void resume() { stopped_ = false; }
   bool stopped() const { return stopped_; }
   void set_speed(std::uint64_t percent) { speed_ = percent; }
   void set_clock(std::chrono::seconds ahead) { clock_.ahead = ahead; }  // its wall clock, against the true time

@@ -116,7 +116,7 @@ void TestNode::restart() {
 void TestNode::lose_lead() {
   actors.end(log_actor);
   table_->publish({});
-  actors.tell(view, LeadLost{Term{1}});
+  actors.notify(view, LeadLost{Term{1}});
 }
 
 void TestNode::regain_lead() {
@@ -169,7 +169,7 @@ void TestNode::join(const std::string& node_id) {
   *joined.mutable_description() = described(node_id);
   auto decision = std::make_shared<Decision>();
   decision->events.push_back(node::joined(NodeId{node_id}, std::move(joined)));
-  actors.tell(log_actor, Propose{0, std::move(decision), {}, {}, {}});
+  actors.notify(log_actor, Propose{0, std::move(decision), {}, {}, {}});
 }
 
 std::string TestNode::create(const std::string& name, const std::function<void(ServiceSpec&)>& edit) {

@@ -28,12 +28,12 @@ void TestRole::start(plan::LogStart start) {
   start_ = plan::LogStart::resume;
 }
 
-void TestRole::hear(const wire::SwarmNews& news) {
+void TestRole::on_news(const wire::SwarmNews& news) {
   if (news.has_role()) {
     host_.wished = news.role();
     leader_term_ = Term{news.term()};
   }
-  machine_.hear(news);
+  machine_.on_news(news);
   take_output();
 }
 

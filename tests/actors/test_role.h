@@ -24,7 +24,7 @@ class TestRole {
   TestRole(TestHost& host, std::uint64_t seed, FindManager find) : host_{host}, rng_{seed}, find_{std::move(find)} {}
 
   void start(plan::LogStart start);  // carries out all effects of the start at once
-  void hear(const wire::SwarmNews& news);
+  void on_news(const wire::SwarmNews& news);
   void pass(std::chrono::milliseconds now);
 
  private:

@@ -29,7 +29,7 @@ TEST(LeadTest, WhoWaitsWhenTheLeadIsLostForGoodIsToldThatTheOutcomeIsUnknown) {
   const Told told = node.submit(creation("web"));
   node.actors.run();
   EXPECT_FALSE(told->has_value());
-  node.actors.tell(node.view, LeadLost{Term{1}});
+  node.actors.notify(node.view, LeadLost{Term{1}});
   node.actors.pass(1s);
   EXPECT_EQ(node.actors.actors(), leading - 1 - 11)
       << "membership, scheduler, reaper, revert, networks, watch, turns, catalog, routes, the "
@@ -277,7 +277,7 @@ TEST(DigestTest, AStateThatDiffersFromTheRecordedOneStopsTheNode) {
     StateDigestRecorded& recorded = *decision->events.emplace_back().mutable_state_digest_recorded();
     recorded.set_at_index(at);
     recorded.set_state_digest(digest);
-    node.actors.tell(node.log_actor, Propose{0, decision, {}, {}, {}});
+    node.actors.notify(node.log_actor, Propose{0, decision, {}, {}, {}});
   };
   while (node.log.last().value() < kDigestEvery) record_digest(1, "not judged: no digest of ours at 1");
   ASSERT_TRUE(node.given_up.empty());

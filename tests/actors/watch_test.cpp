@@ -29,7 +29,7 @@ class Machines {
   explicit Machines(std::size_t count, std::uint64_t seed = 1) : rng_{seed} {
     for (std::size_t i = 0; i < count; ++i) {
       Machine& machine = *machines_.emplace_back(std::make_unique<Machine>(*this, "node" + std::to_string(i)));
-      leader_.node_is(machine.id, {machine.id + ":2377", false, true, true});
+      leader_.set_node(machine.id, {machine.id + ":2377", false, true, true});
     }
     carry_out();
   }
@@ -145,7 +145,7 @@ class Machines {
       }))->orders.emplace_back(arrival(), std::move(order.watch));
     for (LivenessWatch::Verdict& verdict : leader_.take_verdicts()) {
       if (verdict.state == State::gone)
-        leader_.node_is(verdict.node_id, {verdict.node_id + ":2377", true, true, false});
+        leader_.set_node(verdict.node_id, {verdict.node_id + ":2377", true, true, false});
       verdicts.emplace_back(now_, std::move(verdict));
     }
   }
@@ -257,7 +257,7 @@ TEST(WatchOnceTest, EachMachineHasTwoWatchersWhoeverComesAndGoes) {
   for (int step = 0; step < 2000; ++step) {
     const std::string id = "n" + std::to_string(rng.below(40));
     const bool comes = rng.below(3) != 0;
-    leader.node_is(id, {id + ":1", !comes, true, comes});
+    leader.set_node(id, {id + ":1", !comes, true, comes});
     comes ? void(there.insert(id)) : void(there.erase(id));
     if (!comes) lists.erase(id);
     std::vector<LivenessWatch::Order> orders = leader.take_orders();
@@ -276,9 +276,9 @@ TEST(WatchOnceTest, EachMachineHasTwoWatchersWhoeverComesAndGoes) {
 
 TEST(WatchOnceTest, NodesOfOlderReleasesNeitherWatchNorAreWatched) {
   LivenessWatch leader{"a"};
-  leader.node_is("a", {"a:1", false, true, true});
-  leader.node_is("b", {"b:1", false, false, false});
-  leader.node_is("c", {"c:1", false, true, true});
+  leader.set_node("a", {"a:1", false, true, true});
+  leader.set_node("b", {"b:1", false, false, false});
+  leader.set_node("c", {"c:1", false, true, true});
   for (const LivenessWatch::Order& order : leader.take_orders())
     for (const wire::WatchedNode& node : order.watch.nodes()) EXPECT_NE(node.node_id(), "b");
 }
@@ -288,7 +288,7 @@ TEST(WatchOnceTest, TheLeadersKernelGetsAThousandQuestionsASecondHoweverManyAsk)
   std::map<std::string, std::int64_t> periods;
   for (int i = 0; i < 3000; ++i) {
     const std::string id = "n" + std::to_string(i);
-    leader.node_is(id, {id + ":1", false, true, true});
+    leader.set_node(id, {id + ":1", false, true, true});
     for (const LivenessWatch::Order& order : leader.take_orders())
       periods[order.node_id] = order.watch.leader_period_ns();
   }
@@ -312,11 +312,11 @@ TEST(WatchOnceTest, OrdersAreShortAndDoNotDependOnTheOrderOfArrivals) {
   for (int step = 0; step < 1000; ++step) {
     const std::string id = std::to_string(rng.below(40));
     const std::uint64_t choice = rng.below(6);
-    watch.node_is(id, nodes[id] = {id + ":2377", choice == 0, true, choice == 1});
+    watch.set_node(id, nodes[id] = {id + ":2377", choice == 0, true, choice == 1});
     if (choice != 1) told.erase(id);
     follow(watch, told);
     LivenessWatch anew{"0"};
-    for (const auto& [each, node] : nodes) anew.node_is(each, node);
+    for (const auto& [each, node] : nodes) anew.set_node(each, node);
     Orders expected;
     follow(anew, expected);
     ASSERT_EQ(told, expected) << "step " << step;

@@ -4,7 +4,7 @@
 #include "events/base/check.h"
 #include "events/base/text_file.h"
 #include "runtime/acme/acme_answers.h"
-#include "runtime/acme/site_crypto.h"
+#include "runtime/acme/certificate_crypto.h"
 #include "tests/fuzz/fuzz.h"
 
 namespace skein::acme {
@@ -48,14 +48,14 @@ SKEIN_FUZZ(acme_answer,
   check_acme_url(read_next_link(input));
 }
 
-constexpr WallTime kSitePemTime{1'800'000'000 * kSecondNs};
+constexpr WallTime kRoutePemTime{1'800'000'000 * kSecondNs};
 
 // Without a key, most inputs are refused before OpenSSL's slow decoders see them.
 SKEIN_FUZZ(
     site_pem, "-----BEGIN CERTIFICATE-----\r\nMIIB\r\n-----END CERTIFICATE-----\r\n",
     "-----BEGIN EC PRIVATE KEY-----\nProc-Type: 4\n-----END EC PRIVATE KEY----------BEGIN X----------END X-----",
     "-----BEGIN CERTIFICATE-----MA==-----END CERTIFICATE----------BEGIN PRIVATE KEY----------END PRIVATE KEY-----") {
-  const Result<SitePem> pem = OpenSslSiteCrypto{}.read(std::string{input}, "a.test", kSitePemTime);
+  const Result<RouteCertificatePem> pem = OpenSslCertificateCrypto{}.read(std::string{input}, "a.test", kRoutePemTime);
   CHECK(pem || (is_utf8(pem.refusal().text) && pem.refusal().text.size() < 1000));
 }
 

@@ -22,8 +22,8 @@ SKEIN_FUZZ(canary_steps, "10%:2m, 50%:manual", "manual", "0%:1h30m", "0.5%") {
 SKEIN_FUZZ(traefik_rule, "Host(`a.example`, \"b.example\") && (PathPrefix(`/a`) || PathPrefix(`/b/`))", "!Path(`/`)") {
   const auto places = skein::cli::parse_traefik_rule(input);
   if (!places) return;
-  CHECK(places->size() <= skein::cli::kRulePlacesMax);
-  for (const skein::cli::RulePlace& place : *places)
+  CHECK(places->size() <= skein::cli::kRuleHostPathsMax);
+  for (const skein::cli::RuleHostPath& place : *places)
     CHECK(!place.host.empty() && (place.host + place.prefix).find_first_of(", \n") == std::string::npos);
 }
 SKEIN_FUZZ_LARGE(traefik_rule, skein::fuzz::nested("(", "Host(`a`)", ")"),

@@ -36,8 +36,8 @@ class SessionLeader {
     static const auto kService = session_message<Service>(R"(id: "s1" endpoint { ports { published_port: 80 } })");
     node_ = kNode;
     task_ = kTask;
-    networks_.network_is(kNetwork);
-    catalog_.service_is(kService);
+    networks_.set_network(kNetwork);
+    catalog_.set_service(kService);
     tell_plans();
   }
 
@@ -90,10 +90,10 @@ class SessionLeader {
   }
   void tell_plans() {
     static const auto kSpec = std::make_shared<const SpecVersion>();
-    networks_.node_is(node_);
-    networks_.task_is(task_, *kSpec);
-    catalog_.node_is(node_);
-    catalog_.task_is(task_, kSpec);
+    networks_.set_node(node_);
+    networks_.set_task(task_, *kSpec);
+    catalog_.set_node(node_);
+    catalog_.set_task(task_, kSpec);
   }
 
   SeededRng rng_{1};

@@ -56,7 +56,7 @@ class ActorFixture {
     run();
   }
   template <class Handle, class Message>
-  void tell(const Handle& handle, Message message) {
+  void notify(const Handle& handle, Message message) {
     caf::anon_send(handle, std::move(message));
     run();
   }

@@ -13,7 +13,7 @@ READERS = {
     "events/domain/logged_text.cpp": "removes passwords from the errors of any program",
     "events/domain/value_fields.cpp": "lists the errors that quote no value; digests in stored records depend on it",
     "runtime/acme/acme_client.cpp": "reads the words of libcurl",
-    "runtime/api/routes/image_upload_routes.cpp": "reads a line of Docker's API, as Docker's clients do",
+    "runtime/api/handlers/image_upload_handlers.cpp": "reads a line of Docker's API, as Docker's clients do",
     "runtime/swarm/swarm_node.cpp": "cuts advice that does not apply from a message",
     "runtime/volumes/backup/backup_jobs.cpp": "reads the words of restic and tar",
     "tools/skein/machine/ssh_client.cpp": "reads the words of ssh, and a mark in the output of a script",

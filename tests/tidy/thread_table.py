@@ -51,7 +51,8 @@ MUTEXES: Table = {
     "runtime/wire/revocations.h": (1, "read for each message; a copy for each change would grow with the cluster"),
     "runtime/wire/send_line.h": (1, "actors send while gRPC's threads finish writes"),
     "runtime/wire/session_credit.h": (1, "actors return credit while gRPC's threads use it"),
-    "runtime/wire/stranger_connections.h": (1, "the listener adds connections, and each call of a node removes one"),
+    "runtime/wire/unauthenticated_connections.h":
+        (1, "the listener adds connections, and each call of a node removes one"),
 }
 
 THREADS: Table = {

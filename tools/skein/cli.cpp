@@ -170,7 +170,7 @@ int run_action(CLI::App& app, Session& session, const ArchiveOption& archive, co
   if (session.reason.size() > access::kReasonMax)
     session.console.err << printable("WARNING: the log keeps only the first {} bytes of a reason\n",
                                      access::kReasonMax);
-  session.client->reason_is(bounded_text(session.reason, access::kReasonMax));
+  session.client->set_reason(bounded_text(session.reason, access::kReasonMax));
   int code = kFailed;
   try {
     code = session.action();

@@ -45,7 +45,7 @@ int Session::refuse(const Refusal& refusal) {
 
 EngineClient Session::engine() const {
   EngineClient made{host};
-  made.reason_is(reason);
+  made.set_reason(reason);
   return made;
 }
 

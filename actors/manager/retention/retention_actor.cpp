@@ -179,7 +179,7 @@ void on_beginning_moved(RetentionSelf self, const BeginningMoved& moved) {
   end_retention_step(self, moved.outcome ? std::string{} : moved.outcome.refusal().text);
 }
 
-void tell_log_actor_beginning(RetentionSelf self) {
+void send_beginning_to_log_actor(RetentionSelf self) {
   const RetentionState& state = self->state;
   if (state.log && state.folded.cluster && state.folded.cluster->has_dropped())
     self->send(state.log, LogBegins{state.folded.cluster->dropped(), false});
@@ -193,7 +193,7 @@ void on_cluster_folded(RetentionSelf self, const ClusterFolded& folded) {
   const log_retention::Settings settings = log_retention::settings_of(*folded.cluster);
   const bool changed = std::exchange(state.settings, settings) != settings;
   if (changed) state.settings_since = self->clock().now();
-  if (decided) tell_log_actor_beginning(self);
+  if (decided) send_beginning_to_log_actor(self);
   if (decided || changed) look_at_log(self);
 }
 
@@ -204,7 +204,7 @@ RetentionActor::behavior_type retention_behavior(RetentionSelf self, const Reten
       [self](const ClusterFolded& folded) { on_cluster_folded(self, folded); },
       [self](const LogActorKnown& known) {
         self->state.log = known.log;
-        tell_log_actor_beginning(self);
+        send_beginning_to_log_actor(self);
         look_at_log(self);
       },
       [self](const AskRetention& ask) { ask.reply(retention_trouble(self)); },

@@ -100,7 +100,7 @@ class SpanArchiver {
 
   const RetentionParts& parts_;
   const Cluster& cluster_;
-  const LogArchivePlace place_;
+  const LogArchiveLocation place_;
   const std::uint64_t beginning_;
   Digests roots_;  // of the spans, from the first one on
 };

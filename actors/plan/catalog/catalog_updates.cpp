@@ -85,7 +85,7 @@ void CatalogUpdates::rename_nodes(const std::string& hostname) {
   for (const auto& [created, id] : all->second) new_nodes_.insert(id);
 }
 
-void CatalogUpdates::node_is(const Node& node) {
+void CatalogUpdates::set_node(const Node& node) {
   KnownNode now;
   now.shown.set_id(node.id());
   now.shown.set_addr(host_of(node.status().addr()));
@@ -123,13 +123,13 @@ void CatalogUpdates::node_gone(const std::string& id) {
 
 // ---- services and their tasks --------------------------------------------------------------------------------------
 
-void CatalogUpdates::cluster_is(const Cluster& cluster) {
+void CatalogUpdates::set_cluster(const Cluster& cluster) {
   const bool is_on = settings::is_on(cluster.spec(), "catalog.service-names");
   if (std::exchange(has_service_names_, is_on) == is_on) return;
   for (const auto& [id, task] : tasks_) new_tasks_.insert(id);
 }
 
-void CatalogUpdates::service_is(const Service& service) {
+void CatalogUpdates::set_service(const Service& service) {
   KnownService now;
   add_labels(service.spec().labels(), now.labels);
   now.ports = ports_of(service.endpoint().ports(), PortConfig::INGRESS);
@@ -146,7 +146,7 @@ void CatalogUpdates::service_gone(const std::string& id) {
   for (const std::string& task : service.mapped().tasks) task_gone(task);
 }
 
-void CatalogUpdates::task_is(const Task& task, const SpecPtr& spec) {
+void CatalogUpdates::set_task(const Task& task, const SpecPtr& spec) {
   const auto service = services_.find(task.service_id());
   if (!spec || service == services_.end() || !has_begun(task)) return task_gone(task.id());
   KnownTask now;

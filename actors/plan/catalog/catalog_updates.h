@@ -27,12 +27,12 @@ class CatalogUpdates {
   static constexpr std::size_t kReportedMax = 10'000;
   static constexpr std::size_t kContainerBytesMax = 64 * 1024;
 
-  void cluster_is(const Cluster& cluster);
-  void node_is(const Node& node);
+  void set_cluster(const Cluster& cluster);
+  void set_node(const Node& node);
   void node_gone(const std::string& id);
-  void service_is(const Service& service);
+  void set_service(const Service& service);
   void service_gone(const std::string& id);
-  void task_is(const Task& task, const SpecPtr& spec);
+  void set_task(const Task& task, const SpecPtr& spec);
   void task_gone(const std::string& id);
   void reported(const std::string& node_id, const CatalogReport& report);
   void forget_log();

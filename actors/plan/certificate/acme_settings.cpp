@@ -40,7 +40,7 @@ std::string AcmeSettings::dns_program_for(const std::string& host) const {
   return {};
 }
 
-AcmeSettings acme_settings_of(const SiteFacts& facts) {
+AcmeSettings acme_settings_of(const CertifierFacts& facts) {
   const auto value = [&spec = facts.cluster().spec()](std::string_view name) {
     return settings::is_on(spec, name) ? std::string{settings::value_of(spec, name)} : std::string{};
   };

@@ -3,7 +3,7 @@
 #include <functional>
 #include <string>
 
-#include "actors/plan/certificate/site_facts.h"
+#include "actors/plan/certificate/certifier_facts.h"
 #include "actors/ports/certificate_ports.h"
 
 namespace skein::plan {
@@ -23,7 +23,7 @@ struct AcmeSettings {
   std::string dns_program_for(const std::string& host) const;  // empty: http-01 is used
 };
 
-AcmeSettings acme_settings_of(const SiteFacts& facts);
+AcmeSettings acme_settings_of(const CertifierFacts& facts);
 
 // Refused, with what to mend: a file that the settings name is missing or malformed.
 Result<AcmeLogin> acme_login(const AcmeSettings& settings, const HttpAuthority& authority, const ReadPayload& read);

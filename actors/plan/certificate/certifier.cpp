@@ -9,15 +9,15 @@
 namespace skein::plan {
 namespace {
 
-constexpr std::int64_t kSiteRootMargin_ns = 100 * 24 * kAcmeHour_ns;  // more than the lifetime of what it signs
-constexpr std::int64_t kSecretRecheck_ns = 10 * kAcmeMinute_ns;       // its certificate may become valid
+constexpr std::int64_t kRouteRootMargin_ns = 100 * 24 * kAcmeHour_ns;  // more than the lifetime of what it signs
+constexpr std::int64_t kSecretRecheck_ns = 10 * kAcmeMinute_ns;        // its certificate may become valid
 
-google::protobuf::RepeatedPtrField<Label> labels_for(const WantedHost& wish) {
+google::protobuf::RepeatedPtrField<Label> labels_for(const WantedHost& wanted) {
   google::protobuf::RepeatedPtrField<Label> labels;
-  if (wish.stack.empty()) return labels;
+  if (wanted.stack.empty()) return labels;
   Label& label = *labels.Add();
   label.set_key("com.docker.stack.namespace");
-  label.set_value(wish.stack);
+  label.set_value(wanted.stack);
   return labels;
 }
 
@@ -114,23 +114,23 @@ Result<Decision> Certifier::decide(const Command& command, WallTime now) {
 Event& Certifier::add_event(const std::string& id) { return step_.decision.events.emplace_back(event_for(id)); }
 
 void Certifier::look_at(const std::string& host) {
-  const WantedHost wish = facts_.wish(host);
+  const WantedHost wanted = facts_.wanted(host);
   SiteCertificatePtr state = facts_.certificate(host);
-  if (wish.services.empty()) return state ? look_at_unused(*state) : void(windows_.erase(host));
+  if (wanted.services.empty()) return state ? look_at_unused(*state) : void(windows_.erase(host));
   const bool is_new = !state;
   if (is_new) {
     Event& event = add_event(random_id(parts_.rng));
     CertificateCreated& created = *event.mutable_certificate_created();
     created.mutable_spec()->set_name(host);
-    *created.mutable_spec()->mutable_labels() = labels_for(wish);
-    created.mutable_services()->Add(wish.services.begin(), wish.services.end());
+    *created.mutable_spec()->mutable_labels() = labels_for(wanted);
+    created.mutable_services()->Add(wanted.services.begin(), wanted.services.end());
     auto first = std::make_shared<SiteCertificate>();
     certificate::evolve(*first, event, {});
     state = std::move(first);
   }
-  note_use(*state, wish);
-  const Result<bool> from_secret = install_secret(*state, wish);
-  const bool signs = !(from_secret && *from_secret) && needs_own(*state, wish);
+  note_use(*state, wanted);
+  const Result<bool> from_secret = install_secret(*state, wanted);
+  const bool signs = !(from_secret && *from_secret) && needs_own(*state, wanted);
   const Result<void> own = signs ? install_own(*state) : Result<void>{};
   if (!from_secret || !own) wake_at(host, now_.ns + kSecretRecheck_ns);
   if (is_new || (from_secret && *from_secret) || (signs && own)) return;  // the rest needs the state after this record
@@ -139,7 +139,7 @@ void Certifier::look_at(const std::string& host) {
 
   CertificateNoted noted;
   if (!from_secret) noted.set_secret_problem(from_secret.refusal().text);
-  const bool asks_authority = wish.secret_name.empty() && !settings_.directory.empty();
+  const bool asks_authority = wanted.secret_name.empty() && !settings_.directory.empty();
   if (asks_authority) noted.set_warning(why_not_ordered(host));
   if (asks_authority && noted.warning().empty()) {
     noted.set_warning(look_at_order(*state));
@@ -147,12 +147,12 @@ void Certifier::look_at(const std::string& host) {
     end_order(*state);
     noted.set_clears_problem(state->has_problem());
   }
-  if (from_secret && lacks_issuer(host, wish))
-    noted.set_warning("the secret " + wish.secret_name +
+  if (from_secret && lacks_issuer(host, wanted))
+    noted.set_warning("the secret " + wanted.secret_name +
                       " lacks the certificate of its issuer; clients that do not "
                       "trust that issuer directly refuse the host. Use the full chain");
-  if (!wish.other_secret.empty())
-    noted.set_warning("its routes name two secrets; " + wish.secret_name + " is used, " + wish.other_secret +
+  if (!wanted.other_secret.empty())
+    noted.set_warning("its routes name two secrets; " + wanted.secret_name + " is used, " + wanted.other_secret +
                       " is not");
   if (!own) noted.set_warning("the cluster cannot sign a certificate: " + own.refusal().text);
   if (noted.clears_problem() || noted.secret_problem() != state->secret_problem() ||
@@ -174,47 +174,47 @@ void Certifier::look_at_unused(const SiteCertificate& state) {
   for (Event& event : removal->events) step_.decision.events.push_back(std::move(event));
 }
 
-void Certifier::note_use(const SiteCertificate& state, const WantedHost& wish) {
-  const auto labels = labels_for(wish);
-  if (std::ranges::equal(state.services(), wish.services) && same_list(state.spec().labels(), labels)) return;
+void Certifier::note_use(const SiteCertificate& state, const WantedHost& wanted) {
+  const auto labels = labels_for(wanted);
+  if (std::ranges::equal(state.services(), wanted.services) && same_list(state.spec().labels(), labels)) return;
   CertificateUseChanged& changed = *add_event(state.id()).mutable_certificate_use_changed();
-  changed.mutable_services()->Add(wish.services.begin(), wish.services.end());
+  changed.mutable_services()->Add(wanted.services.begin(), wanted.services.end());
   *changed.mutable_labels() = labels;
 }
 
 // False: no secret is named, or its certificate is in force already.
-Result<bool> Certifier::install_secret(const SiteCertificate& state, const WantedHost& wish) {
-  if (wish.secret_name.empty()) return false;
-  const std::string subject = "the secret " + wish.secret_name;
-  if (!wish.secret) return invalid(subject + " does not exist; create it with the private key and the chain in PEM");
-  const std::string& content = wish.secret->spec().payload();
+Result<bool> Certifier::install_secret(const SiteCertificate& state, const WantedHost& wanted) {
+  if (wanted.secret_name.empty()) return false;
+  const std::string subject = "the secret " + wanted.secret_name;
+  if (!wanted.secret) return invalid(subject + " does not exist; create it with the private key and the chain in PEM");
+  const std::string& content = wanted.secret->spec().payload();
   if (state.facts().source() == CertificateFacts::SECRET && state.facts().content() == content) return false;
   const Result<Payload> payload = parts_.read(content);
   if (!payload) return invalid(subject + " cannot be read");
-  Result<SitePem> pem = parts_.crypto.read(payload->data(), state.spec().name(), now_);
+  Result<RouteCertificatePem> pem = parts_.crypto.read(payload->data(), state.spec().name(), now_);
   if (!pem) return invalid(subject + " is not used: " + pem.refusal().text);
   pem->facts.set_source(CertificateFacts::SECRET);
-  pem->facts.set_origin(wish.secret_name);
+  pem->facts.set_origin(wanted.secret_name);
   pem->facts.set_content(content);
   install(state, std::move(*pem));
   return true;
 }
 
-bool Certifier::lacks_issuer(const std::string& host, const WantedHost& wish) const {
-  if (!wish.secret) return false;
-  const Result<Payload> payload = parts_.read(wish.secret->spec().payload());
-  const Result<SitePem> pem = payload ? parts_.crypto.read(payload->data(), host, now_) : payload.refusal();
+bool Certifier::lacks_issuer(const std::string& host, const WantedHost& wanted) const {
+  if (!wanted.secret) return false;
+  const Result<Payload> payload = parts_.read(wanted.secret->spec().payload());
+  const Result<RouteCertificatePem> pem = payload ? parts_.crypto.read(payload->data(), host, now_) : payload.refusal();
   return pem && pem->lacks_issuer;
 }
 
 // A certificate that browsers trust is not given up while it is valid and a successor is expected.
-bool Certifier::needs_own(const SiteCertificate& state, const WantedHost& wish) const {
+bool Certifier::needs_own(const SiteCertificate& state, const WantedHost& wanted) const {
   if (state.pem_payload().empty()) return true;
   const CertificateFacts& facts = state.facts();
   const bool has_expired = facts.not_after_ns() <= now_.ns;
   const bool has_authority = !settings_.directory.empty() && why_not_ordered(state.spec().name()).empty();
   const bool is_asked_for = state.renewal_requested() && settings_.directory.empty();
-  if (facts.source() == CertificateFacts::SECRET) return wish.secret_name.empty() && (has_expired || !has_authority);
+  if (facts.source() == CertificateFacts::SECRET) return wanted.secret_name.empty() && (has_expired || !has_authority);
   if (facts.source() == CertificateFacts::AUTHORITY) return has_expired || is_asked_for;
   return is_asked_for || state.renew_ns() <= now_.ns || facts.not_before_ns() > now_.ns ||
          facts.content() != facts_.cluster().http_authority().root_key_payload();
@@ -223,13 +223,13 @@ bool Certifier::needs_own(const SiteCertificate& state, const WantedHost& wish) 
 Result<void> Certifier::load_root() {
   if (root_) return {};
   const HttpAuthority& authority = facts_.cluster().http_authority();
-  if (authority.root_not_after_ns() > now_.ns + kSiteRootMargin_ns) {
+  if (authority.root_not_after_ns() > now_.ns + kRouteRootMargin_ns) {
     const Result<Payload> key = parts_.read(authority.root_key_payload());
     if (!key) return key.refusal();
-    root_.emplace(SiteRoot{authority.root_cert_pem(), key->data(), authority.root_not_after_ns()}, key->digest());
+    root_.emplace(RouteRootCa{authority.root_cert_pem(), key->data(), authority.root_not_after_ns()}, key->digest());
     return {};
   }
-  Result<SiteRoot> root = parts_.crypto.make_root(facts_.cluster().id(), now_);
+  Result<RouteRootCa> root = parts_.crypto.make_root(facts_.cluster().id(), now_);
   if (!root) return root.refusal();
   SiteRootCreated& created = *add_event(facts_.cluster().id()).mutable_site_root_created();
   created.set_cert_pem(root->cert_pem);
@@ -243,7 +243,7 @@ Result<void> Certifier::load_root() {
 Result<void> Certifier::install_own(const SiteCertificate& state) {
   if (Result<void> loaded = load_root(); !loaded) return loaded;
   const auto& [root, digest] = root_.value();
-  Result<SitePem> pem = parts_.crypto.sign(root, state.spec().name(), now_);
+  Result<RouteCertificatePem> pem = parts_.crypto.sign(root, state.spec().name(), now_);
   if (!pem) return pem.refusal();
   pem->facts.set_source(CertificateFacts::CLUSTER);
   pem->facts.set_content(digest);
@@ -251,7 +251,7 @@ Result<void> Certifier::install_own(const SiteCertificate& state) {
   return {};
 }
 
-void Certifier::install(const SiteCertificate& state, SitePem pem) {
+void Certifier::install(const SiteCertificate& state, RouteCertificatePem pem) {
   CertificateInstalled& installed = *add_event(state.id()).mutable_certificate_installed();
   installed.set_pem_payload(detach_into(step_.decision, pem.pem, parts_.rng));
   if (pem.facts.source() != CertificateFacts::SECRET) installed.set_renew_ns(renewal_time(pem.facts, now_));

@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "actors/plan/certificate/acme_settings.h"
+#include "actors/plan/certificate/certifier_facts.h"
 #include "actors/plan/certificate/order_attempt.h"
-#include "actors/plan/certificate/site_facts.h"
 #include "events/domain/decision.h"
 
 namespace skein::plan {
@@ -29,7 +29,7 @@ inline constexpr std::int64_t kUnusedKeep_ns = 30 * 24 * kAcmeHour_ns;  // of th
 class Certifier {
  public:
   struct Parts {
-    const SiteCrypto& crypto;
+    const CertificateCrypto& crypto;
     ReadPayload read;
     Rng& rng;
     bool is_restored = false;  // the log is of a drill or an unconfirmed restore: the authority is never called
@@ -43,7 +43,7 @@ class Certifier {
   explicit Certifier(Parts parts) : parts_{std::move(parts)} {}
 
   void follow(const Change& change);
-  void hear(std::uint64_t ticket, AcmeAnswer answer, WallTime now);
+  void on_answer(std::uint64_t ticket, AcmeAnswer answer, WallTime now);
   Step step(WallTime now);
   void undo();                                                    // the last step's events were not logged
   Result<Decision> decide(const Command& command, WallTime now);  // RenewCertificate or RemoveCertificate
@@ -61,13 +61,13 @@ class Certifier {
   void wake_at(const std::string& host, std::int64_t at_ns);
   void look_at(const std::string& host);
   void look_at_unused(const SiteCertificate& state);
-  void note_use(const SiteCertificate& state, const WantedHost& wish);
-  Result<bool> install_secret(const SiteCertificate& state, const WantedHost& wish);
-  bool lacks_issuer(const std::string& host, const WantedHost& wish) const;
-  bool needs_own(const SiteCertificate& state, const WantedHost& wish) const;
+  void note_use(const SiteCertificate& state, const WantedHost& wanted);
+  Result<bool> install_secret(const SiteCertificate& state, const WantedHost& wanted);
+  bool lacks_issuer(const std::string& host, const WantedHost& wanted) const;
+  bool needs_own(const SiteCertificate& state, const WantedHost& wanted) const;
   Result<void> install_own(const SiteCertificate& state);
   Result<void> load_root();
-  void install(const SiteCertificate& state, SitePem pem);
+  void install(const SiteCertificate& state, RouteCertificatePem pem);
   Event& add_event(const std::string& id);
 
   // certifier_orders.cpp: the account and the orders.
@@ -89,7 +89,7 @@ class Certifier {
   std::uint64_t call(const std::string& host, AcmeCall call);
 
   Parts parts_;
-  SiteFacts facts_;
+  CertifierFacts facts_;
   AcmeSettings settings_;
   bool settings_stale_ = true;
   std::string authority_seen_;  // what all hosts depend on, as they were last looked at
@@ -116,8 +116,8 @@ class Certifier {
   // Of the step that is being made, or was made last.
   WallTime now_;
   Step step_;
-  std::vector<std::string> decided_;                      // hosts
-  std::optional<std::pair<SiteRoot, std::string>> root_;  // with the digest of its key
+  std::vector<std::string> decided_;                         // hosts
+  std::optional<std::pair<RouteRootCa, std::string>> root_;  // with the digest of its key
 };
 
 }  // namespace skein::plan

@@ -19,7 +19,7 @@ std::uint64_t Certifier::call(const std::string& host, AcmeCall call) {
   return last_ticket_;
 }
 
-void Certifier::hear(std::uint64_t ticket, AcmeAnswer answer, WallTime now) {
+void Certifier::on_answer(std::uint64_t ticket, AcmeAnswer answer, WallTime now) {
   const auto called = calls_.extract(ticket);
   if (called.empty()) return;
   const std::string& host = called.mapped();
@@ -28,7 +28,7 @@ void Certifier::hear(std::uint64_t ticket, AcmeAnswer answer, WallTime now) {
     account_ticket_ = 0;
     account_answer_ = std::move(answer);
   } else if (const auto running = running_.find(host); running != running_.end() && running->second.ticket == ticket) {
-    running->second.attempt.hear(answer, now);
+    running->second.attempt.on_answer(answer, now);
   } else if (const auto window = windows_.find(host); window != windows_.end() && window->second.ticket == ticket) {
     window->second.answer = std::move(answer);
   }
@@ -210,7 +210,7 @@ bool Certifier::log_progress(const SiteCertificate& state, OrderAttempt& attempt
 
 void Certifier::take_chain(const SiteCertificate& state, OrderAttempt& attempt) {
   const Result<Payload> key = parts_.read(state.order().key_payload());
-  Result<SitePem> pem =
+  Result<RouteCertificatePem> pem =
       key ? parts_.crypto.read(attempt.chain().value() + "\n" + key->data(), state.spec().name(), now_) : key.refusal();
   if (!pem) return attempt.fail({"the authority's certificate is not used: " + pem.refusal().text, true});
   pem->facts.set_source(CertificateFacts::AUTHORITY);

@@ -54,12 +54,12 @@ void OrderAttempt::read_order_later(const AcmeAnswer& answer, WallTime now) {
     fail({"the authority has not finished the order yet", false, std::min(answer.retry_after_ns, 24 * kAcmeHour_ns)});
 }
 
-void OrderAttempt::hear(const AcmeAnswer& answer, WallTime now) {
+void OrderAttempt::on_answer(const AcmeAnswer& answer, WallTime now) {
   calling_ = false;
   session_ = answer.session;
-  if (kind_ == Kind::probe_entries) return hear_entries(answer, now);
-  if (kind_ == Kind::probe_name) return hear_name(answer);
-  if (!answer.error) return hear_success(answer, now);
+  if (kind_ == Kind::probe_entries) return on_entries(answer, now);
+  if (kind_ == Kind::probe_name) return on_name(answer);
+  if (!answer.error) return on_success(answer, now);
   if (kind_ == Kind::find_order) return next(Kind::create_order);
   // A former leader's request may have come first. If not, the order's status leads here again.
   const bool may_be_done = kind_ == Kind::start_challenge || answer.error->type == "orderNotReady";
@@ -76,7 +76,7 @@ void OrderAttempt::hear(const AcmeAnswer& answer, WallTime now) {
   fail(std::move(failure));
 }
 
-void OrderAttempt::hear_entries(const AcmeAnswer& answer, WallTime now) {
+void OrderAttempt::on_entries(const AcmeAnswer& answer, WallTime now) {
   silent_ = answer.silent;
   an_entry_answers_ = answer.status == AcmeAnswer::Status::valid;
   if ((an_entry_answers_ && silent_.empty()) || now.ns >= begun_ns_ + kProbePatience_ns) return next(Kind::probe_name);
@@ -84,7 +84,7 @@ void OrderAttempt::hear_entries(const AcmeAnswer& answer, WallTime now) {
 }
 
 // Some networks cannot reach their own public address, and others close port 80 between nodes.
-void OrderAttempt::hear_name(const AcmeAnswer& answer) {
+void OrderAttempt::on_name(const AcmeAnswer& answer) {
   const std::string nodes = fmt::format("{}", fmt::join(silent_, ", "));
   if (answer.error && !an_entry_answers_) {
     const std::string asked = nodes.empty() ? "none is ready" : "asked: " + nodes;
@@ -106,7 +106,7 @@ void OrderAttempt::begin_order() {
   next(Kind::create_order);
 }
 
-void OrderAttempt::hear_success(const AcmeAnswer& answer, WallTime now) {
+void OrderAttempt::on_success(const AcmeAnswer& answer, WallTime now) {
   switch (kind_) {
     case Kind::find_program:
       return begin_order();
@@ -115,9 +115,9 @@ void OrderAttempt::hear_success(const AcmeAnswer& answer, WallTime now) {
       url_ = answer.url;
       return next(url_.empty() ? Kind::create_order : Kind::read_order, url_);
     case Kind::read_order:
-      return hear_order(answer, now);
+      return on_order(answer, now);
     case Kind::read_authorization:
-      return hear_authorization(answer, now);
+      return on_authorization(answer, now);
     case Kind::publish:
       return next(Kind::start_challenge, challenge_url_);
     case Kind::download:
@@ -129,7 +129,7 @@ void OrderAttempt::hear_success(const AcmeAnswer& answer, WallTime now) {
   }
 }
 
-void OrderAttempt::hear_order(const AcmeAnswer& answer, WallTime now) {
+void OrderAttempt::on_order(const AcmeAnswer& answer, WallTime now) {
   using Status = AcmeAnswer::Status;
   if (answer.status == Status::valid) return next(Kind::download, answer.certificate_url);
   if (answer.status == Status::ready && !std::exchange(finalized_, true))
@@ -141,7 +141,7 @@ void OrderAttempt::hear_order(const AcmeAnswer& answer, WallTime now) {
   read_order_later(answer, now);
 }
 
-void OrderAttempt::hear_authorization(const AcmeAnswer& answer, WallTime now) {
+void OrderAttempt::on_authorization(const AcmeAnswer& answer, WallTime now) {
   if (order_cause_ || answer.status == AcmeAnswer::Status::invalid) {
     const AcmeError unnamed{"invalid", "the authorization is invalid or has expired", 400};
     return fail({failure_of(answer.cause.value_or(order_cause_.value_or(unnamed)), 0, start_.host).text, true});

@@ -37,7 +37,7 @@ class OrderAttempt {
   // The next call, if it is due and none is under way. The caller adds `addresses` and `key_pem`, and has logged what
   // needs_order(), url() and dns() say.
   std::optional<AcmeCall> take_call(WallTime now);
-  void hear(const AcmeAnswer& answer, WallTime now);  // REQUIRES: a call is under way
+  void on_answer(const AcmeAnswer& answer, WallTime now);  // REQUIRES: a call is under way
   void fail(OrderFailure failure) { failure_ = std::move(failure); }
 
   std::int64_t due_ns() const { return calling_ ? 0 : due_ns_; }  // 0: it waits for an answer
@@ -54,12 +54,12 @@ class OrderAttempt {
 
   void next(Kind kind, std::string url = {});
   void read_order_later(const AcmeAnswer& answer, WallTime now);
-  void hear_entries(const AcmeAnswer& answer, WallTime now);
-  void hear_name(const AcmeAnswer& answer);
+  void on_entries(const AcmeAnswer& answer, WallTime now);
+  void on_name(const AcmeAnswer& answer);
   void begin_order();
-  void hear_order(const AcmeAnswer& answer, WallTime now);
-  void hear_authorization(const AcmeAnswer& answer, WallTime now);
-  void hear_success(const AcmeAnswer& answer, WallTime now);
+  void on_order(const AcmeAnswer& answer, WallTime now);
+  void on_authorization(const AcmeAnswer& answer, WallTime now);
+  void on_success(const AcmeAnswer& answer, WallTime now);
 
   Start start_;
   std::int64_t begun_ns_;

@@ -15,7 +15,7 @@ bool is_v4(const std::string& cidr) { return cidr.find(':') == std::string::npos
 
 }  // namespace
 
-void AddressBook::network_is(const Network& network) {
+void AddressBook::set_network(const Network& network) {
   if (network.spec().driver() != network::kOverlay || knows(network.id())) return;
   Overlay& added = networks_[network.id()] = {++networks_added_, network.spec().name(), {}};
   for (const IpamConfig& ipam : network.ipam()) added.pools.emplace_back(ipam);

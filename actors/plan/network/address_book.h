@@ -34,7 +34,7 @@ class AddressBook {
   using Addresses = std::vector<Address>;
 
   // Only overlay networks have addresses here; others are ignored.
-  void network_is(const Network& network);
+  void set_network(const Network& network);
   void network_gone(const std::string& id);
   bool knows(const std::string& network_id) const { return networks_.contains(network_id); }
 

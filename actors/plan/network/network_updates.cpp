@@ -141,7 +141,7 @@ void NetworkUpdates::keys_are(std::vector<NetworkKey> keys) {
     if (is_encrypted(id)) news_on(id)->keys = true;
 }
 
-void NetworkUpdates::node_is(const Node& node) {
+void NetworkUpdates::set_node(const Node& node) {
   auto& [key, known] = *nodes_.try_emplace(node.id()).first;
   known.id = &key;
   known.inline_id = InlineId{node.id()};
@@ -205,7 +205,7 @@ void NetworkUpdates::node_gone(const std::string& id) {
   new_nodes_.insert(id);
 }
 
-void NetworkUpdates::network_is(const NetworkPtr& network) {
+void NetworkUpdates::set_network(const NetworkPtr& network) {
   if (network->spec().driver() != network::kOverlay) return void(node_networks_[network->id()] = network);
   networks_[network->id()].network = network;
   if (!network->spec().ingress()) return;
@@ -226,7 +226,7 @@ void NetworkUpdates::network_gone(const std::string& id) {
 }
 
 // With routes, the canary's share is that of the requests that the entry nodes count.
-void NetworkUpdates::canary_is(const Service& service, KnownService& known) {
+void NetworkUpdates::follow_canary(const Service& service, KnownService& known) {
   const Canary& canary = service.canary();
   const bool withholds = canary.active() && (canary.percent() == 0 || route::has_routes(service.spec()));
   if (std::exchange(known.withholds_canary, withholds) != withholds)
@@ -236,14 +236,14 @@ void NetworkUpdates::canary_is(const Service& service, KnownService& known) {
   if (!canary.active()) known.canary_tasks.clear();
 }
 
-void NetworkUpdates::service_is(const Service& service) {
+void NetworkUpdates::set_service(const Service& service) {
   std::set<std::string> on;
   for (const VirtualIp& vip : service.endpoint().virtual_ips()) on.insert(vip.network_id());
   for (const ServiceSpec* spec : {&service.spec(), &service.previous_spec()})  // tasks of either may run
     for (const TaskNetwork& network : attachments_of(*spec, ingress_id_)) on.insert(network.network_id());
   std::string encoded = encoded_service(service);
   KnownService& before = services_[service.id()];
-  canary_is(service, before);
+  follow_canary(service, before);
   if (encoded == before.encoded && std::ranges::equal(on, before.networks)) return;
   std::set<std::string> touched = on;
   touched.insert(before.networks.begin(), before.networks.end());
@@ -270,7 +270,7 @@ void NetworkUpdates::service_gone(const std::string& id) {
   services_.erase(service);
 }
 
-void NetworkUpdates::task_is(const Task& task, const SpecVersion& spec) {
+void NetworkUpdates::set_task(const Task& task, const SpecVersion& spec) {
   if (!may_hold_resources(task) || !nodes_.contains(task.node_id())) return forget_task(task.id());
   if (!has_addresses(task)) return;
   auto known = tasks_.find(task.id());

@@ -49,15 +49,15 @@ class NetworkUpdates {
   NetworkUpdates(const NetworkUpdates&) = delete;  // its entries point to each other
   NetworkUpdates& operator=(const NetworkUpdates&) = delete;
 
-  void cluster_is(const Cluster& cluster) { data_path_port_ = cluster.data_path_port(); }
+  void set_cluster(const Cluster& cluster) { data_path_port_ = cluster.data_path_port(); }
   void keys_are(std::vector<NetworkKey> keys);  // of encrypted networks, newest first
-  void node_is(const Node& node);
+  void set_node(const Node& node);
   void node_gone(const std::string& id);
-  void network_is(const NetworkPtr& network);
+  void set_network(const NetworkPtr& network);
   void network_gone(const std::string& id);
-  void service_is(const Service& service);
+  void set_service(const Service& service);
   void service_gone(const std::string& id);
-  void task_is(const Task& task, const SpecVersion& spec);
+  void set_task(const Task& task, const SpecVersion& spec);
   void task_gone(const std::string& id);
   bool has_task(const std::string& id) const;  // only tasks with addresses are known; those never change
 
@@ -159,7 +159,7 @@ class NetworkUpdates {
   void set_digest(TaskEntry& entry, std::uint64_t digest);
   void tell_whole(KnownNode& node);
   void turn(KnownNode& node, const std::string& network_id);
-  void canary_is(const Service& service, KnownService& known);
+  void follow_canary(const Service& service, KnownService& known);
   void attached_are(const Node& node);
   TaskEntry& add_task(const std::string& id, const std::string& node_id, CommonTaskPart common);
   void leave(const KnownTask& task);

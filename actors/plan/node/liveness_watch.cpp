@@ -82,7 +82,7 @@ std::int64_t LivenessWatch::leader_period_ns() const { return std::max(kPeriod_n
 
 // ---- events --------------------------------------------------------------------------------------------------------
 
-void LivenessWatch::node_is(const std::string& id, const WatchedNode& now) {
+void LivenessWatch::set_node(const std::string& id, const WatchedNode& now) {
   const auto [known, is_new] = nodes_.try_emplace(id, WatchedNode{{}, true, false, false});
   const WatchedNode before = std::exchange(known->second, now);
   if (before == now) return;
@@ -99,7 +99,7 @@ void LivenessWatch::node_is(const std::string& id, const WatchedNode& now) {
 
 void LivenessWatch::node_gone(const std::string& id) {
   if (!nodes_.contains(id)) return;
-  node_is(id, {{}, true, false, false});
+  set_node(id, {{}, true, false, false});
   nodes_.erase(id);
   answered_.erase(id);
 }

@@ -42,7 +42,7 @@ class LivenessWatch {
 
   explicit LivenessWatch(std::string self) : self_{std::move(self)} {}
 
-  void node_is(const std::string& id, const WatchedNode& now);
+  void set_node(const std::string& id, const WatchedNode& now);
   void node_gone(const std::string& id);
   void found(const std::string& watcher, const wire::NodesSeen& seen, std::int64_t now_ns);
   void look(std::int64_t now_ns);   // call it after each event, and at look_at_ns()

@@ -26,7 +26,7 @@ constexpr std::size_t kAddressShownMax = 64;
 
 }  // namespace
 
-bool NodeWarnings::hear_clock(std::int64_t ahead_ns, std::int64_t steady_ns) {
+bool NodeWarnings::on_clock(std::int64_t ahead_ns, std::int64_t steady_ns) {
   // A reported clock must come closer than that, or one that is at the limit would change the status again and again.
   if (std::abs(ahead_ns) <= (ahead_ns_ == 0 ? kClockTolerance_ns : kClockTolerance_ns / 2)) {
     differs_since_ns_.reset();
@@ -48,7 +48,7 @@ bool NodeWarnings::hear_clock(std::int64_t ahead_ns, std::int64_t steady_ns) {
   return true;
 }
 
-bool NodeWarnings::hear_hello(const wire::AgentHello& hello, std::int64_t steady_ns) {
+bool NodeWarnings::on_hello(const wire::AgentHello& hello, std::int64_t steady_ns) {
   Agent agent{hello.instance(), bounded_text(hello.addr(), kAddressShownMax)};
   const auto known = std::ranges::find(agents_, agent.instance, &Agent::instance);
   if (known != agents_.end() && known == agents_.begin()) return false;
@@ -67,14 +67,14 @@ bool NodeWarnings::hear_hello(const wire::AgentHello& hello, std::int64_t steady
   return true;
 }
 
-bool NodeWarnings::hear(const wire::FromAgent& message, std::int64_t cluster_ns, std::int64_t steady_ns) {
+bool NodeWarnings::on_message(const wire::FromAgent& message, std::int64_t cluster_ns, std::int64_t steady_ns) {
   bool changed = false;
   if (returns_ > 0 && steady_ns - returned_ns_ > kReturnsForgotten_ns) {
     returns_ = 0;
     changed = !std::exchange(machines_, {}).empty();
   }
-  if (message.has_hello()) changed |= hear_hello(message.hello(), steady_ns);
-  if (message.wall_ns() > 0) changed |= hear_clock(message.wall_ns() - cluster_ns, steady_ns);
+  if (message.has_hello()) changed |= on_hello(message.hello(), steady_ns);
+  if (message.wall_ns() > 0) changed |= on_clock(message.wall_ns() - cluster_ns, steady_ns);
   if (!changed) return false;
   all_.Clear();
   if (!machines_.empty())

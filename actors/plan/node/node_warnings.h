@@ -19,7 +19,7 @@ namespace skein::plan {
 class NodeWarnings {
  public:
   // Call it with each message of the node's agent. True: text() has changed, or is to be logged again.
-  bool hear(const wire::FromAgent& message, std::int64_t cluster_ns, std::int64_t steady_ns);
+  bool on_message(const wire::FromAgent& message, std::int64_t cluster_ns, std::int64_t steady_ns);
   const reasons::NodeWarningList& all() const { return all_; }
   std::string text() const;  // of all; empty: nothing is wrong
 
@@ -28,8 +28,8 @@ class NodeWarnings {
     std::uint64_t instance = 0;
     std::string addr;
   };
-  bool hear_clock(std::int64_t ahead_ns, std::int64_t steady_ns);
-  bool hear_hello(const wire::AgentHello& hello, std::int64_t steady_ns);
+  bool on_clock(std::int64_t ahead_ns, std::int64_t steady_ns);
+  bool on_hello(const wire::AgentHello& hello, std::int64_t steady_ns);
 
   std::optional<std::int64_t> differs_since_ns_;
   std::int64_t differs_by_ns_ = 0;  // at that time

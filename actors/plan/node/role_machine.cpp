@@ -49,7 +49,7 @@ void RoleMachine::finish(const EffectResult& result) {
 }
 
 // Only the leader names a role.
-void RoleMachine::hear(const wire::SwarmNews& news) {
+void RoleMachine::on_news(const wire::SwarmNews& news) {
   if (news.has_role()) {
     if (std::exchange(member_.warning, news.warning()) != news.warning() && !news.warning().empty())
       log(Level::warning, fmt::format("swarm: the leader reports a problem reason={:?}", news.warning()));
@@ -100,7 +100,7 @@ Result<void> RoleMachine::admit_caller(const Certified& caller) {
   return may;
 }
 
-bool RoleMachine::hear_former_managers(const std::vector<std::string>& working) {
+bool RoleMachine::on_former_managers(const std::vector<std::string>& working) {
   std::optional<RestoreNote>& restore = member_.file.restore;
   if (!restore || !restore->status.gives_way()) return false;
   if (working.empty()) return true;
@@ -115,7 +115,7 @@ bool RoleMachine::hear_former_managers(const std::vector<std::string>& working) 
 
 // That machine has this node's identity, so it cannot join as the other managers do. It is forgotten when another node
 // gets its address.
-bool RoleMachine::hear_original(bool answers) {
+bool RoleMachine::on_original(bool answers) {
   NodeFile& file = member_.file;
   const bool is_reused = std::ranges::any_of(file.managers, [&file](const wire::ManagerAddress& manager) {
     return manager.node_id() != file.node_id && manager.addr() == file.original_addr;

@@ -67,7 +67,7 @@ class RoleMachine {
 
   void request(RoleRequest request);
   void finish(const EffectResult& result);  // REQUIRES an outstanding effect
-  void hear(const wire::SwarmNews& news);
+  void on_news(const wire::SwarmNews& news);
   void set_certificate(const Certified& certificate);  // after it, or the roots, were replaced on disk
   void check_log();                                    // to be called now and then
   void retry();
@@ -75,8 +75,8 @@ class RoleMachine {
   // For a restored manager (restore_rules.h). Whether it takes a call with this certificate.
   Result<void> admit_caller(const Certified& caller);
   // The results of asking the managers of the backup, and the machine that made it. True: ask again later.
-  bool hear_former_managers(const std::vector<std::string>& working);
-  bool hear_original(bool answers);
+  bool on_former_managers(const std::vector<std::string>& working);
+  bool on_original(bool answers);
 
   RoleOutput take_output();
   RoleStatus status() const;

@@ -46,7 +46,7 @@ const GenericItems& Placer::items_of(const Key& key, const Holding& holding) con
   return holding.has_items ? items_.at(key) : kNone;
 }
 
-void Placer::task_is(const Task& task, const SpecPtr& spec) {
+void Placer::set_task(const Task& task, const SpecPtr& spec) {
   const Key key{task.id()};
   const auto at = holdings_.find(key);
   const bool known = at != holdings_.end();

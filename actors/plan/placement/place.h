@@ -7,7 +7,7 @@
 //   2. fewest active tasks of this service      3. fewest active tasks in total      4. smallest node id
 // Spread preferences come before that: see place_tree.h. Nothing is packed, weighed or ever moved again.
 //
-// Claims: a task that was placed counts on its node at once, for this batch and the next, until task_is() shows it
+// Claims: a task that was placed counts on its node at once, for this batch and the next, until set_task() shows it
 // assigned, or ended; if its assignment never comes to be, tell by withdraw().
 //
 // Cost. Tasks of one service and spec version are placed as a group. A group without spread preferences that is small,
@@ -77,7 +77,7 @@ class Placer {
 
   // The task is like this now. Any order, any repetition; before or after its node is known. Takes notice of failures
   // as they happen: a task first seen when it had failed already does not count.
-  void task_is(const Task& task, const SpecPtr& spec);
+  void set_task(const Task& task, const SpecPtr& spec);
   void task_gone(std::string_view task_id);
   void withdraw(std::string_view task_id);  // its assignment did not come to be
 

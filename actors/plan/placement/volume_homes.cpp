@@ -21,7 +21,7 @@ bool is_on_its_node(const Task& task) { return task.status().state() >= TASK_ASS
 
 }  // namespace
 
-void VolumeHomes::cluster_is(ClusterPtr cluster) {
+void VolumeHomes::set_cluster(ClusterPtr cluster) {
   cluster_ = std::move(cluster);
   std::erase_if(adopted_, [this](const Key& key) { return volume_homes::find(*cluster_, key) == nullptr; });
   std::erase_if(unlogged_, [this](const auto& entry) {
@@ -30,7 +30,7 @@ void VolumeHomes::cluster_is(ClusterPtr cluster) {
   });
 }
 
-bool VolumeHomes::service_is(const ServicePtr& service, bool removed) {
+bool VolumeHomes::set_service(const ServicePtr& service, bool removed) {
   const auto keys = by_service_.find(service->spec().name());
   if (removed || (keys == by_service_.end() && service::local_volumes(service->spec(), 1).empty())) {
     named_.erase(service->spec().name());
@@ -42,7 +42,7 @@ bool VolumeHomes::service_is(const ServicePtr& service, bool removed) {
   return true;
 }
 
-void VolumeHomes::task_is(const TaskPtr& task, const SpecPtr& spec, bool removed, bool seeding) {
+void VolumeHomes::set_task(const TaskPtr& task, const SpecPtr& spec, bool removed, bool seeding) {
   if (!spec) return;
   for (service::LocalVolume& volume : service::local_volumes(spec->spec(), task->slot())) {
     const Key key{volume.name, spec->spec().name()};
@@ -65,7 +65,7 @@ void VolumeHomes::seeded() {
   for (const auto& [key, users] : users_) review(key);
 }
 
-void VolumeHomes::node_is(const std::string& id, const Node* node) {
+void VolumeHomes::set_node(const std::string& id, const Node* node) {
   if (const auto before = mounted_on_.extract(id))
     for (const std::string& volume : before.mapped())
       if (mounting_[volume].erase(id); mounting_[volume].empty()) mounting_.erase(volume);

@@ -28,11 +28,11 @@ class VolumeHomes {
   explicit VolumeHomes(FindNode find_node) : find_node_{std::move(find_node)} {}
 
   // In any order, but a service before its tasks. A new leader passes all tasks with `seeding`, then calls seeded().
-  void cluster_is(ClusterPtr cluster);
-  bool service_is(const ServicePtr& service, bool removed);  // false: it does not concern volumes
-  void task_is(const TaskPtr& task, const SpecPtr& spec, bool removed, bool seeding = false);
+  void set_cluster(ClusterPtr cluster);
+  bool set_service(const ServicePtr& service, bool removed);  // false: it does not concern volumes
+  void set_task(const TaskPtr& task, const SpecPtr& spec, bool removed, bool seeding = false);
   void seeded();
-  void node_is(const std::string& id, const Node* node);  // nullptr: it was removed
+  void set_node(const std::string& id, const Node* node);  // nullptr: it was removed
   // A volume of the driver `skein` has this name, so it needs no home. `is_open`: it has adopted the data of that home.
   void driver_has(const std::string& volume, bool exists, bool is_open);
 

@@ -130,7 +130,7 @@ void ProblemWatch::follow(const Event& event, std::int64_t now_ns) {
   mark_all_services();
 }
 
-void ProblemWatch::hear(const std::string& node_id, const ProblemList& reported, std::int64_t now_ns) {
+void ProblemWatch::on_report(const std::string& node_id, const ProblemList& reported, std::int64_t now_ns) {
   const auto node = nodes_.find(node_id);
   if (node == nodes_.end()) return;
   ProblemList& kept = node->second.reported;

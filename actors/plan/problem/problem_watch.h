@@ -40,7 +40,7 @@ class ProblemWatch {
 
   void follow(const Change& change, std::int64_t now_ns);
   void follow(const Event& event, std::int64_t now_ns);
-  void hear(const std::string& node_id, const ProblemList& reported, std::int64_t now_ns);
+  void on_report(const std::string& node_id, const ProblemList& reported, std::int64_t now_ns);
 
   // When take_marked() has something; 0: only after a change.
   std::int64_t next_look_ns(std::int64_t now_ns) const;

@@ -8,7 +8,7 @@
 
 #include "actors/plan/network/attachments.h"
 #include "actors/plan/network/port_table.h"
-#include "actors/plan/route/place_table.h"
+#include "actors/plan/route/host_path_table.h"
 #include "events/base/rng.h"
 #include "events/domain/config.h"
 #include "events/domain/erased_values.h"
@@ -72,7 +72,7 @@ class RevertTrial {
   std::map<ObjectName, std::set<std::string>> users_;
   NetworkPtr ingress_;
   PortTable ports_;
-  PlaceTable places_;
+  HostPathTable places_;
   std::uint64_t replicas_ = 0;
   std::uint64_t records_ = 0;
   std::set<ObjectName> refused_;  // what follows from their absence is not reported

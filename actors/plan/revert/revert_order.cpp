@@ -163,7 +163,7 @@ bool RevertPlanner::release_routes(const ServiceTarget& holder, const std::vecto
                                    PortTable& ports) {
   const std::string& name = holder.spec.name();
   if (!holder.updated || stepped_.contains(name) || !route::has_routes(holder.updated->spec())) return false;
-  PlaceTable own;
+  HostPathTable own;
   own.hold(name, {&holder.updated->spec()});
   const auto conflicts = [&](const ServiceTarget* other) { return other != &holder && !own.check({}, other->spec); };
   if (std::ranges::none_of(waiting, conflicts)) return false;

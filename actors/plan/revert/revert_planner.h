@@ -13,7 +13,7 @@
 
 #include "actors/plan/network/port_table.h"
 #include "actors/plan/revert/revert_plan.h"
-#include "actors/plan/route/place_table.h"
+#include "actors/plan/route/host_path_table.h"
 
 namespace skein::plan {
 
@@ -86,7 +86,7 @@ class RevertPlanner {
   std::map<std::string, ServiceTarget> targets_;
   std::map<ObjectName, std::set<std::string>> users_;  // the present services of each network and file, by name
   std::set<std::string> stepped_;                      // services that an earlier step has updated
-  PlaceTable places_;                                  // after the steps so far
+  HostPathTable places_;                               // after the steps so far
   RevertDraft draft_;
 };
 

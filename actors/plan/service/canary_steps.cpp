@@ -38,8 +38,8 @@ class CanaryStepper {
         verdict_{is_counted_ ? judge_requests(watch.figures(), policy.max_errors) : CanaryVerdict::good} {}
 
   CanaryProgress run(CanaryTasks tasks, std::int64_t now_ns) const {
-    const Grounds by_record{Cause::CANARY, {}, canary_.index()};
-    const Grounds observed{Cause::CANARY_OBSERVED};
+    const DecisionCause by_record{Cause::CANARY, {}, canary_.index()};
+    const DecisionCause observed{Cause::CANARY_OBSERVED};
     if (verdict_ == CanaryVerdict::worse)
       return {concluded(with_figures(), Canary::FAILED, figures_of_failure()), observed};
     if (canary_.order() != Canary::NONE) return {obey(), by_record};

@@ -4,14 +4,14 @@
 #include <optional>
 
 #include "actors/plan/service/canary_watch.h"
-#include "actors/plan/service/grounds.h"
+#include "actors/plan/service/decision_cause.h"
 #include "events/domain/spec/canary_labels.h"
 
 namespace skein::plan {
 
 struct CanaryProgress {
   std::optional<Canary> next;  // to be logged
-  Grounds grounds = {};
+  DecisionCause cause = {};
   std::int64_t look_again_at_ns = 0;
 };
 

@@ -32,7 +32,7 @@ void CanaryWatch::follow(const Service& service, std::int64_t now_ns) {
   for (auto& [name, reporter] : reporters_) reporter.missed_ns = 0;
 }
 
-void CanaryWatch::hear(const std::string& node_name) {
+void CanaryWatch::on_report(const std::string& node_name) {
   Reporter& reporter = reporters_.try_emplace(node_name, Reporter{now_ns_, 0}).first->second;
   if (now_ns_ - reporter.heard_ns > kReporterSilence_ns)
     reporter.missed_ns += now_ns_ - std::max(reporter.heard_ns, since_ns_);

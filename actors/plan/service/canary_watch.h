@@ -23,7 +23,7 @@ class CanaryWatch {
   // `traffic.unanswered()` is the sum of all entry nodes.
   void count(const Service& service, const TaskWithSpec& task, const TaskTraffic& traffic);
   // Each entry node that knows of the canary reports once a second, also without requests.
-  void hear(const std::string& node_name);
+  void on_report(const std::string& node_name);
   // For a new watch, after follow(). If a step is under way, the entry nodes got its share from a former leader, so
   // they count as silent until they report. Those that were down before the update do not.
   void expect_entry_nodes(const Service& service, const std::vector<const Node*>& nodes);

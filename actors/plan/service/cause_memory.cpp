@@ -63,11 +63,12 @@ std::uint64_t CauseMemory::onset(Cause::Kind kind, std::uint64_t position, const
                   [this](std::uint64_t index, const Circumstances& after) { return before(index, after); });
 }
 
-Grounds CauseMemory::of_service(Cause::Kind kind, const Service& service, std::uint64_t position) const {
+DecisionCause CauseMemory::of_service(Cause::Kind kind, const Service& service, std::uint64_t position) const {
   return {kind, {}, onset(kind, position, {&service}), service.revision(), position};
 }
 
-Grounds CauseMemory::of_node(Cause::Kind kind, const Service& service, const std::string& id, const Node* node) const {
+DecisionCause CauseMemory::of_node(Cause::Kind kind, const Service& service, const std::string& id,
+                                   const Node* node) const {
   if (node != nullptr) {
     const bool with_service = kind == Cause::NODE_EXCLUDED || kind == Cause::NODE_ELIGIBLE;
     return {kind, id, onset(kind, 0, {&service, node}),
@@ -77,14 +78,14 @@ Grounds CauseMemory::of_node(Cause::Kind kind, const Service& service, const std
   return {kind, id, changes == nodes_.end() ? 0 : changes->second.rbegin()->first};
 }
 
-Grounds CauseMemory::of_task(Cause::Kind kind, const Task& task) const {
+DecisionCause CauseMemory::of_task(Cause::Kind kind, const Task& task) const {
   const auto found = tasks_.find(task.id());
   const TaskMarks marks = found == tasks_.end() ? TaskMarks{} : found->second;
-  Grounds grounds{kind, task.id(), 0, task.revision()};
-  if (kind == Cause::TASK_REPLACED) grounds.index = marks.created;
-  if (kind == Cause::TASK_STOPPED) grounds.index = marks.stopped;
-  if (kind == Cause::TASK_ENDED) grounds.index = marks.ended;
-  return grounds;
+  DecisionCause cause{kind, task.id(), 0, task.revision()};
+  if (kind == Cause::TASK_REPLACED) cause.index = marks.created;
+  if (kind == Cause::TASK_STOPPED) cause.index = marks.stopped;
+  if (kind == Cause::TASK_ENDED) cause.index = marks.ended;
+  return cause;
 }
 
 }  // namespace skein::plan

@@ -1,7 +1,7 @@
 // CauseMemory: what the actor of one service has seen change in this term, so that it can name the record with which a
 // condition began (cause_onset.h).
 //
-// It is bounded, and may be empty: then the grounds have no index, and `skein why` searches the log. It never gives
+// It is bounded, and may be empty: then the cause has no index, and `skein why` searches the log. It never gives
 // another record than that search would. One owner, no threads.
 #pragma once
 #include <cstddef>
@@ -11,7 +11,7 @@
 #include <string>
 
 #include "actors/plan/service/cause_onset.h"
-#include "actors/plan/service/grounds.h"
+#include "actors/plan/service/decision_cause.h"
 #include "events/base/id_map.h"
 #include "events/views/view.h"
 
@@ -30,10 +30,10 @@ class CauseMemory {
   void clear();
 
   // About the service, or about the service and a node. `node`: nullptr for NODE_REMOVED.
-  Grounds of_service(Cause::Kind kind, const Service& service, std::uint64_t position = 0) const;
-  Grounds of_node(Cause::Kind kind, const Service& service, const std::string& id, const Node* node) const;
-  Grounds of_task(Cause::Kind kind, const Task& task) const;
-  Grounds of_removal() const { return {Cause::SERVICE_REMOVED, {}, service_removed_}; }
+  DecisionCause of_service(Cause::Kind kind, const Service& service, std::uint64_t position = 0) const;
+  DecisionCause of_node(Cause::Kind kind, const Service& service, const std::string& id, const Node* node) const;
+  DecisionCause of_task(Cause::Kind kind, const Task& task) const;
+  DecisionCause of_removal() const { return {Cause::SERVICE_REMOVED, {}, service_removed_}; }
 
  private:
   struct TaskMarks {

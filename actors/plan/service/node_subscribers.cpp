@@ -8,7 +8,7 @@
 
 namespace skein::plan {
 
-void NodeSubscribers::service_is(const Service& service, bool removed) {
+void NodeSubscribers::set_service(const Service& service, bool removed) {
   const auto [known, is_new] = services_.try_emplace(service.id());
   if (is_new) {
     known->second = {++last_, table_};
@@ -25,7 +25,7 @@ void NodeSubscribers::service_is(const Service& service, bool removed) {
 }
 
 // A task never leaves its node.
-void NodeSubscribers::task_is(const Task& task, bool removed) {
+void NodeSubscribers::set_task(const Task& task, bool removed) {
   if (task.node_id().empty()) return;
   auto& tasks = tasks_[task.node_id()];
   const std::uint64_t hash = StringHash{}(task.id());

@@ -17,11 +17,11 @@ namespace skein::plan {
 
 class NodeSubscribers {
  public:
-  void service_is(const Service& service, bool removed);  // a new one has the present table
-  void task_is(const Task& task, bool removed);
-  // As task_is(), for a caller that reports every change of the task: those after its assignment cost no look-up.
+  void set_service(const Service& service, bool removed);  // a new one has the present table
+  void set_task(const Task& task, bool removed);
+  // As set_task(), for a caller that reports every change of the task: those after its assignment cost no look-up.
   void task_changed(const Task& task, bool removed) {
-    if (removed || task.status().state() <= TASK_ASSIGNED) task_is(task, removed);
+    if (removed || task.status().state() <= TASK_ASSIGNED) set_task(task, removed);
   }
 
   // The services that are to get the new table.

@@ -25,11 +25,10 @@ namespace {
 
 constexpr const char* kDoesNotMeetConstraints = "assigned node no longer meets constraints";  // Docker's words
 
-ReconcilePlan remove_all(const ReconcileInput& input, const Grounds& grounds) {
+ReconcilePlan remove_all(const ReconcileInput& input, const DecisionCause& cause) {
   ReconcilePlan plan;
   for (const TaskWithSpec& entry : input.tasks)
-    if (entry.task->desired() < TASK_REMOVE)
-      plan.desired_changes.push_back({entry.task->id(), TASK_REMOVE, {}, grounds});
+    if (entry.task->desired() < TASK_REMOVE) plan.desired_changes.push_back({entry.task->id(), TASK_REMOVE, {}, cause});
   return plan;
 }
 
@@ -55,8 +54,8 @@ ReconcilePlan Reconciler::run() {
   return std::move(plan_);
 }
 
-void Reconciler::desire(const Task& task, TaskState desired, const Grounds& grounds, const char* why) {
-  if (task.desired() < desired) plan_.desired_changes.push_back({task.id(), desired, why, grounds});
+void Reconciler::desire(const Task& task, TaskState desired, const DecisionCause& cause, const char* why) {
+  if (task.desired() < desired) plan_.desired_changes.push_back({task.id(), desired, why, cause});
 }
 
 void Reconciler::look_again(std::int64_t at_ns) {
@@ -64,12 +63,12 @@ void Reconciler::look_again(std::int64_t at_ns) {
 }
 
 void Reconciler::create(const SlotKey& key, TaskState desired, std::int64_t not_before_ns, const Task* replaces,
-                        Grounds grounds) {
-  const std::string& object = grounds.object;
+                        DecisionCause cause) {
+  const std::string& object = cause.object;
   const bool implied =
       object == key.node || (replaces != nullptr && (object == replaces->id() || object == replaces->node_id()));
   plan_.new_tasks.push_back(
-      {key, desired, not_before_ns, replaces == nullptr ? "" : replaces->id(), std::move(grounds), implied});
+      {key, desired, not_before_ns, replaces == nullptr ? "" : replaces->id(), std::move(cause), implied});
   new_keys_.insert(key);
 }
 
@@ -226,7 +225,7 @@ void Reconciler::roll() {
   const RollOut out = roll_out(
       *in_.service, keeps_all ? slots_ : kept, [this](const TaskWithSpec& b) { return dirty_(b); }, in_.now_ns);
   plan_.progress = out.status;
-  if (out.status) plan_.progress_grounds = why_progress(out);
+  if (out.status) plan_.progress_cause = why_progress(out);
   plan_.roll_back = out.roll_back;
   plan_.needs_reports_of = out.needs_reports_of;
   look_again(out.look_again_at_ns);
@@ -259,12 +258,12 @@ bool Reconciler::starts_first() const {
 void Reconciler::renew(const Slot& slot, bool start_first) {
   if (is_new(slot.key)) return;  // its restart gets the new spec anyway
   const TaskWithSpec& old = *best_of(slot, true);
-  const Grounds grounds = why_outdated(old);
-  create(slot.key, start_first ? TASK_RUNNING : TASK_READY, 0, old.task, grounds);
+  const DecisionCause cause = why_outdated(old);
+  create(slot.key, start_first ? TASK_RUNNING : TASK_READY, 0, old.task, cause);
   if (old.task->status().state() > TASK_PENDING || service::depends_on(spec_).empty()) return;
   // The predecessor decides what a task waits for (restart_order.h), and this one has never started.
   plan_.new_tasks.back().replaces = old.task->replaces();
-  desire(*old.task, TASK_SHUTDOWN, grounds);
+  desire(*old.task, TASK_SHUTDOWN, cause);
 }
 
 void Reconciler::rebalance() {

@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-#include "actors/plan/service/grounds.h"
+#include "actors/plan/service/decision_cause.h"
 #include "actors/plan/service/slots.h"
 
 namespace skein::plan {
@@ -30,15 +30,15 @@ struct NewTask {
   TaskState desired = TASK_RUNNING;
   std::int64_t start_not_before_ns = 0;
   std::string replaces;
-  Grounds grounds = {};
-  bool implies_cause = false;      // the object of `grounds` is its node, its predecessor, or the node of that one
+  DecisionCause cause = {};
+  bool implies_cause = false;      // the object of `cause` is its node, its predecessor, or the node of that one
   std::uint64_t spec_version = 0;  // 0: the service's
 };
 struct DesiredChange {
   std::string task_id;
   TaskState desired = TASK_SHUTDOWN;
   std::string why;  // for people, of an eviction; else empty
-  Grounds grounds = {};
+  DecisionCause cause = {};
 };
 
 // For slot_planner.h.
@@ -57,7 +57,7 @@ struct ReconcileInput {
   FindNode find_node;
   std::vector<const Node*> nodes;  // in id order, for global and rebalanced services; SlotPlanner omits some
   std::int64_t now_ns = 0;
-  const CauseMemory* memory = nullptr;  // only for the grounds; it changes no decision
+  const CauseMemory* memory = nullptr;  // only for the causes; it changes no decision
   const CanaryWatch* watch = nullptr;   // nullptr: nothing was counted, and no time has passed
   std::optional<LeftOutSlots> left_out = {};
   SpecVerdicts* verdicts = nullptr;  // saves comparisons; it changes no decision
@@ -68,7 +68,7 @@ struct ReconcilePlan {
   std::vector<DesiredChange> desired_changes;
   std::optional<UpdateStatus> progress;
   std::optional<Canary> canary;  // never together with `progress`
-  Grounds progress_grounds;
+  DecisionCause progress_cause;
   std::set<std::string> needs_reports_of;  // nodes: `progress` or `canary` relies on their new tasks still running
   bool roll_back = false;
   std::int64_t job_due_at_ns = 0;     // set: a job's schedule says that it runs once more

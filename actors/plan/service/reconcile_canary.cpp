@@ -56,11 +56,11 @@ class CanaryPlanner {
       fail_by(*task);
     } else if (const char* why = policy ? why_pointless() : "the service has no label skein.canary") {
       plan_.canary = concluded(canary_, Canary::SKIPPED, why);
-      plan_.progress_grounds = by_canary_;
+      plan_.progress_cause = by_canary_;
     } else if (has_no_slots() && !waits_for_slots()) {
       wait_for_slots();
     } else {
-      go_on(*policy);
+      resume(*policy);
     }
     return std::move(plan_);
   }
@@ -74,8 +74,8 @@ class CanaryPlanner {
     if (at_ns != 0 && (plan_.look_again_at_ns == 0 || at_ns < plan_.look_again_at_ns)) plan_.look_again_at_ns = at_ns;
   }
 
-  void stop(const Task& task, const Grounds& grounds, TaskState desired = TASK_SHUTDOWN) {
-    if (task.desired() < desired) plan_.desired_changes.push_back({task.id(), desired, {}, grounds});
+  void stop(const Task& task, const DecisionCause& cause, TaskState desired = TASK_SHUTDOWN) {
+    if (task.desired() < desired) plan_.desired_changes.push_back({task.id(), desired, {}, cause});
   }
 
   // Without the memory of causes, which has the states of the real service: `why` searches the log for them.
@@ -113,7 +113,7 @@ class CanaryPlanner {
     plan_.progress = service_.update_status();
     plan_.progress->set_state(UpdateStatus::ROLLBACK_STARTED);
     plan_.progress->set_message("update rolled back: " + canary_.message());
-    plan_.progress_grounds = by_canary_;
+    plan_.progress_cause = by_canary_;
   }
 
   const Task* failed_task() const {
@@ -127,7 +127,7 @@ class CanaryPlanner {
     plan_.canary =
         concluded(canary_, Canary::FAILED, "new task " + task.id() + " ended" + (error.empty() ? "" : ": " + error));
     plan_.canary->set_failed_task(task.id());
-    plan_.progress_grounds = {Cause::TASK_ENDED, task.id(), 0, task.revision()};
+    plan_.progress_cause = {Cause::TASK_ENDED, task.id(), 0, task.revision()};
   }
 
   bool has_no_slots() const { return slots_.empty() && filling_.empty(); }
@@ -140,7 +140,7 @@ class CanaryPlanner {
     plan_.canary->set_phase(Canary::STARTING);
     plan_.canary->clear_percent();
     canary::set_message(*plan_.canary, "waits until the service has replicas again", Canary::NO_REPLICAS);
-    plan_.progress_grounds = by_canary_;
+    plan_.progress_cause = by_canary_;
   }
 
   bool has_begun() const {
@@ -174,17 +174,17 @@ class CanaryPlanner {
   }
 
   // Why a new task has to go; nullopt if it stays.
-  std::optional<Grounds> why_leaves(const TaskWithSpec& entry) const {
+  std::optional<DecisionCause> why_leaves(const TaskWithSpec& entry) const {
     const Task& task = *entry.task;
     const Home home = home_of(task, find_node_);
     const Node* node = task.node_id().empty() ? nullptr : in_.find_node(task.node_id());
     const std::uint64_t revision = node == nullptr ? 0 : std::max(node->revision(), service_.revision());
     if (home == Home::lost)
-      return Grounds{node == nullptr ? Cause::NODE_REMOVED : Cause::NODE_DOWN, task.node_id(), 0, revision};
-    if (home == Home::draining) return Grounds{Cause::NODE_DRAINED, task.node_id(), 0, revision};
-    if (dirty_(entry)) return Grounds{Cause::SPEC_CHANGED, {}, 0, service_.revision()};
-    if (node != nullptr && !dirty_.fits(*node)) return Grounds{Cause::NODE_EXCLUDED, task.node_id(), 0, revision};
-    if (ended(task)) return Grounds{Cause::TASK_ENDED, task.id(), 0, task.revision()};
+      return DecisionCause{node == nullptr ? Cause::NODE_REMOVED : Cause::NODE_DOWN, task.node_id(), 0, revision};
+    if (home == Home::draining) return DecisionCause{Cause::NODE_DRAINED, task.node_id(), 0, revision};
+    if (dirty_(entry)) return DecisionCause{Cause::SPEC_CHANGED, {}, 0, service_.revision()};
+    if (node != nullptr && !dirty_.fits(*node)) return DecisionCause{Cause::NODE_EXCLUDED, task.node_id(), 0, revision};
+    if (ended(task)) return DecisionCause{Cause::TASK_ENDED, task.id(), 0, task.revision()};
     return std::nullopt;
   }
 
@@ -198,8 +198,8 @@ class CanaryPlanner {
         stop(task, by_canary_, TASK_REMOVE);
       } else if (!wanted(task)) {
         continue;
-      } else if (const std::optional<Grounds> grounds = why_leaves(entry)) {
-        stop(task, *grounds);
+      } else if (const std::optional<DecisionCause> cause = why_leaves(entry)) {
+        stop(task, *cause);
       } else if (!staying.try_emplace(key, &task).second) {
         stop(task, by_canary_);
       }
@@ -226,15 +226,15 @@ class CanaryPlanner {
     return {starts.size() >= needed, starts.empty() ? 0 : std::ranges::min(starts)};
   }
 
-  void go_on(const canary::Policy& policy) {
+  void resume(const canary::Policy& policy) {
     const CanaryTasks tasks = fit_new_tasks(step_of(canary_, policy).percent);
     CanaryWatch fresh;
     fresh.follow(service_, in_.now_ns);
     CanaryProgress progress =
         next_canary_step(service_, policy, in_.watch == nullptr ? fresh : *in_.watch, tasks, in_.now_ns);
     plan_.canary = std::move(progress.next);
-    plan_.progress_grounds = progress.grounds;
-    const bool passes = plan_.canary && progress.grounds.kind == Cause::CANARY_OBSERVED &&
+    plan_.progress_cause = progress.cause;
+    const bool passes = plan_.canary && progress.cause.kind == Cause::CANARY_OBSERVED &&
                         (plan_.canary->phase() == Canary::PASSED || plan_.canary->phase() == Canary::STARTING);
     for (const TaskWithSpec& entry : new_)
       if (passes && running(*entry.task)) plan_.needs_reports_of.insert(entry.task->node_id());
@@ -248,7 +248,7 @@ class CanaryPlanner {
   FailoverView failover_;
   FindNode find_node_;  // by failover_
   Dirty dirty_;
-  const Grounds by_canary_;
+  const DecisionCause by_canary_;
   std::vector<TaskWithSpec> old_;
   std::vector<TaskWithSpec> new_;
   std::map<SlotKey, const Task*> slots_;  // that stay and may have a new task, each with an old one

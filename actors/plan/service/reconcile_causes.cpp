@@ -7,13 +7,13 @@ namespace skein::plan {
 namespace {
 
 // Of two conditions of which each is enough.
-Grounds first_of(const std::optional<Grounds>& a, const Grounds& b) {
+DecisionCause first_of(const std::optional<DecisionCause>& a, const DecisionCause& b) {
   return a && a->latest_onset() <= b.latest_onset() ? *a : b;
 }
 
 // Of two conditions that are both needed for a new task. If their order is not known, it names both and no record.
 // Only `a` may name further ones.
-Grounds last_of(Grounds a, const Grounds& b) {
+DecisionCause last_of(DecisionCause a, const DecisionCause& b) {
   if (a.index >= b.latest_onset()) return a;
   if (b.index > a.latest_onset()) return b;
   a.index = 0;
@@ -36,18 +36,18 @@ const Task* last_holder(const Slot& slot) {
   return newest;
 }
 
-const Grounds& Reconciler::because(Cause::Kind kind, const std::string& node) {
-  const auto [known, is_new] = grounds_.try_emplace({kind, node});
+const DecisionCause& Reconciler::because(Cause::Kind kind, const std::string& node) {
+  const auto [known, is_new] = cause_.try_emplace({kind, node});
   if (is_new)
     known->second = node.empty() ? memory_.of_service(kind, *in_.service)
                                  : memory_.of_node(kind, *in_.service, node, in_.find_node(node));
   return known->second;
 }
 
-Grounds Reconciler::why_lost(const TaskWithSpec& entry) {
+DecisionCause Reconciler::why_lost(const TaskWithSpec& entry) {
   const Task& task = *entry.task;
   const Node* node = task.node_id().empty() ? nullptr : find_node_(task.node_id());
-  std::optional<Grounds> found;
+  std::optional<DecisionCause> found;
   if (home_of(task, find_node_) == Home::lost)
     found = because(node == nullptr ? Cause::NODE_REMOVED : Cause::NODE_DOWN, task.node_id());
   if (node != nullptr && node->spec().availability() == NodeSpec::DRAIN)
@@ -57,20 +57,20 @@ Grounds Reconciler::why_lost(const TaskWithSpec& entry) {
   return first_of(found, memory_.of_task(Cause::TASK_ENDED, task));
 }
 
-Grounds Reconciler::why_outdated(const TaskWithSpec& entry) {
+DecisionCause Reconciler::why_outdated(const TaskWithSpec& entry) {
   const std::string& node = entry.task->node_id();
   const bool by_node = dirty_.depends_on_node(entry) && !node.empty() && find_node_(node) != nullptr;
   return by_node ? because(Cause::NODE_EXCLUDED, node) : because(Cause::SPEC_CHANGED);
 }
 
-Grounds Reconciler::why_outlived(const TaskWithSpec& other, const TaskWithSpec& best) {
+DecisionCause Reconciler::why_outlived(const TaskWithSpec& other, const TaskWithSpec& best) {
   if (dirty_(other)) return why_outdated(other);
   if (best.task->replaces() == other.task->id()) return memory_.of_task(Cause::TASK_REPLACED, *best.task);
   return {Cause::SLOT_FILLED, best.task->id()};
 }
 
 // REQUIRES last_holder(slot).
-Grounds Reconciler::why_vacant(const Slot& slot) {
+DecisionCause Reconciler::why_vacant(const Slot& slot) {
   const Task& task = *last_holder(slot);
   const TaskWithSpec& entry = *std::ranges::find(slot.tasks, &task, &TaskWithSpec::task);
   // The restart policy has left the slot empty, which holds only for the spec that the task had.
@@ -81,8 +81,8 @@ Grounds Reconciler::why_vacant(const Slot& slot) {
 }
 
 // A task that had to leave the node comes back when the node is eligible again. One that ended there did not have to.
-Grounds Reconciler::why_wanted_on(const std::string& node, const Slot* slot) {
-  const Grounds& eligible = because(Cause::NODE_ELIGIBLE, node);
+DecisionCause Reconciler::why_wanted_on(const std::string& node, const Slot* slot) {
+  const DecisionCause& eligible = because(Cause::NODE_ELIGIBLE, node);
   const Task* last = slot == nullptr ? nullptr : last_holder(*slot);
   if (last == nullptr) return eligible;
   const bool ended_there =
@@ -91,7 +91,7 @@ Grounds Reconciler::why_wanted_on(const std::string& node, const Slot* slot) {
   return last_of(why_vacant(*slot), eligible);
 }
 
-Grounds Reconciler::why_progress(const RollOut& out) {
+DecisionCause Reconciler::why_progress(const RollOut& out) {
   if (out.failed != nullptr) return memory_.of_task(Cause::TASK_ENDED, *out.failed);
   if (out.status && out.status->state() == UpdateStatus::UPDATING)
     for (const TaskWithSpec& entry : in_.tasks)

@@ -82,10 +82,10 @@ void Reconciler::add_slots(std::uint64_t filled, std::uint64_t missing) {
 }
 
 // The previous task may still be stopping; then the new one is held back, so that a slot never runs two tasks.
-void Reconciler::fill(const SlotKey& key, Grounds grounds) {
+void Reconciler::fill(const SlotKey& key, DecisionCause cause) {
   const Slot* slot = find_slot(key);
   const Task* leaving = slot == nullptr ? nullptr : still_there(*slot);
-  create(key, leaving == nullptr ? up() : TASK_READY, 0, leaving, std::move(grounds));
+  create(key, leaving == nullptr ? up() : TASK_READY, 0, leaving, std::move(cause));
 }
 
 const Task* Reconciler::still_there(const Slot& slot) const {
@@ -116,8 +116,8 @@ void Reconciler::drop_slots(const std::vector<Slot*>& counted, std::size_t surpl
   for (; surplus > 0; --surplus) drop(**std::ranges::lower_bound(counted, spread.take_from_fullest(), {}, number_of));
 }
 
-void Reconciler::remove_slot(Slot& slot, const Grounds& grounds) {
-  for (const TaskWithSpec& entry : slot.tasks) desire(*entry.task, TASK_REMOVE, grounds);
+void Reconciler::remove_slot(Slot& slot, const DecisionCause& cause) {
+  for (const TaskWithSpec& entry : slot.tasks) desire(*entry.task, TASK_REMOVE, cause);
   if (new_keys_.erase(slot.key) > 0)
     std::erase_if(plan_.new_tasks, [&](const NewTask& b) { return b.key == slot.key; });
   resting_.erase(slot.key);

@@ -2,7 +2,7 @@
 //
 //   reconcile.cpp        replaces tasks that ended or are outdated; leaves one task in each slot
 //   reconcile_slots.cpp  which slots the service needs: by number, or by node
-//   reconcile_causes.cpp the grounds of each decision
+//   reconcile_causes.cpp the cause of each decision
 //   reconcile_steady.cpp which slots the next plans need not look at
 // Included by these files only. Pure; holds references to its input.
 #pragma once
@@ -54,10 +54,11 @@ class Reconciler {
   // The desired state of a task that is to run.
   TaskState up() const { return job() ? TASK_COMPLETE : TASK_RUNNING; }
 
-  void desire(const Task& task, TaskState desired, const Grounds& grounds, const char* why = "");
+  void desire(const Task& task, TaskState desired, const DecisionCause& cause, const char* why = "");
   void look_again(std::int64_t at_ns);
   bool is_new(const SlotKey& key) const { return new_keys_.contains(key); }
-  void create(const SlotKey& key, TaskState desired, std::int64_t not_before_ns, const Task* replaces, Grounds grounds);
+  void create(const SlotKey& key, TaskState desired, std::int64_t not_before_ns, const Task* replaces,
+              DecisionCause cause);
   const Slot* find_slot(const SlotKey& key) const;
   void let_go_of_earlier_runs();
   bool is_calm() const;
@@ -83,11 +84,11 @@ class Reconciler {
   void forget_dead_slots();
   std::uint64_t room_for_new(const std::vector<Slot*>& counted) const;
   void add_slots(std::uint64_t filled, std::uint64_t missing);
-  void fill(const SlotKey& key, Grounds grounds);
+  void fill(const SlotKey& key, DecisionCause cause);
   const Task* still_there(const Slot& slot) const;
 
   void drop_slots(const std::vector<Slot*>& counted, std::size_t surplus);
-  void remove_slot(Slot& slot, const Grounds& grounds);
+  void remove_slot(Slot& slot, const DecisionCause& cause);
   static bool runs(const Slot& slot);
   static std::string node_of(const Slot& slot);
 
@@ -121,17 +122,17 @@ class Reconciler {
   bool has_completed(const Slot& slot, const TaskWithSpec& holder) const;
   bool runs_steadily(const Slot& slot, const TaskWithSpec& holder) const;
 
-  const Grounds& because(Cause::Kind kind, const std::string& node = {});
-  Grounds why_lost(const TaskWithSpec& entry);  // REQUIRES that it has ended or is astray
-  Grounds why_outdated(const TaskWithSpec& entry);
-  Grounds why_outlived(const TaskWithSpec& other, const TaskWithSpec& best);
-  Grounds why_vacant(const Slot& slot);
-  Grounds why_wanted_on(const std::string& node, const Slot* slot);
-  Grounds why_progress(const RollOut& out);
+  const DecisionCause& because(Cause::Kind kind, const std::string& node = {});
+  DecisionCause why_lost(const TaskWithSpec& entry);  // REQUIRES that it has ended or is astray
+  DecisionCause why_outdated(const TaskWithSpec& entry);
+  DecisionCause why_outlived(const TaskWithSpec& other, const TaskWithSpec& best);
+  DecisionCause why_vacant(const Slot& slot);
+  DecisionCause why_wanted_on(const std::string& node, const Slot* slot);
+  DecisionCause why_progress(const RollOut& out);
 
   const ReconcileInput& in_;
   const CauseMemory& memory_;
-  std::map<std::pair<Cause::Kind, std::string>, Grounds> grounds_;  // by because()
+  std::map<std::pair<Cause::Kind, std::string>, DecisionCause> cause_;  // by because()
   const ServiceSpec& spec_;
   FailoverView failover_;
   FindNode find_node_;  // by failover_

@@ -118,8 +118,8 @@ bool waited_for_service(const Task& task) {
          reason == TaskStatus::DEPENDENCY_CYCLE || reason == TaskStatus::DEPENDENCY_FAILED;
 }
 
-Grounds last_to_come_up(const View& view, const ServiceSpec& spec) {
-  Grounds last{Cause::DEPENDENCY_UP};
+DecisionCause last_to_come_up(const View& view, const ServiceSpec& spec) {
+  DecisionCause last{Cause::DEPENDENCY_UP};
   for (const service::Dependency& each : service::dependencies(spec)) {
     const ServicePtr other = find_dependency(view, spec, each.name);
     if (!other) continue;
@@ -129,9 +129,9 @@ Grounds last_to_come_up(const View& view, const ServiceSpec& spec) {
       if (is_runnable_desired(task->desired()) && task->status().state() == up)
         newest = std::max(newest, task->revision());
     // After an update it may be up because it needs fewer tasks.
-    const Grounds grounds{Cause::DEPENDENCY_UP, other->id(), newest > other->spec_version() ? newest : 0,
-                          other->spec_version()};
-    if (grounds.latest_onset() > last.latest_onset()) last = grounds;
+    const DecisionCause cause{Cause::DEPENDENCY_UP, other->id(), newest > other->spec_version() ? newest : 0,
+                              other->spec_version()};
+    if (cause.latest_onset() > last.latest_onset()) last = cause;
   }
   return last;
 }

@@ -6,7 +6,7 @@
 #pragma once
 #include <string>
 
-#include "actors/plan/service/grounds.h"
+#include "actors/plan/service/decision_cause.h"
 #include "events/domain/reasons.h"
 #include "events/domain/spec/dependency.h"
 #include "events/views/view.h"
@@ -36,6 +36,6 @@ TaskError waits_for(const View& view, const ServiceSpec& spec);
 bool waited_for_service(const Task& task);
 
 // The service that came up last, and the record of its last task. REQUIRES that there is nothing to wait for.
-Grounds last_to_come_up(const View& view, const ServiceSpec& spec);
+DecisionCause last_to_come_up(const View& view, const ServiceSpec& spec);
 
 }  // namespace skein::plan

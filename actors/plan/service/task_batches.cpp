@@ -12,22 +12,22 @@ namespace skein::plan {
 
 std::vector<TaskBatch> in_batches(std::vector<NewTask> tasks) {
   std::set<std::uint64_t> causes;
-  for (const NewTask& task : tasks) causes.insert(task.grounds.index);
+  for (const NewTask& task : tasks) causes.insert(task.cause.index);
   std::vector<TaskBatch> batches;
   using Key = std::tuple<Cause::Kind, std::uint64_t, std::string, std::vector<Cause::Kind>>;
   std::map<Key, std::size_t> open;  // positions in `batches`
   for (NewTask& task : tasks) {
-    Grounds grounds = task.grounds;
-    if (causes.size() > kCausesPerPlan && task.implies_cause) grounds.index = 0;
+    DecisionCause cause = task.cause;
+    if (causes.size() > kCausesPerPlan && task.implies_cause) cause.index = 0;
     const auto [at, is_new] = open.try_emplace(
-        {grounds.kind, grounds.index, task.implies_cause ? "" : grounds.object, grounds.also_needed}, batches.size());
+        {cause.kind, cause.index, task.implies_cause ? "" : cause.object, cause.also_needed}, batches.size());
     if (is_new || batches[at->second].tasks.size() == kTasksPerRecord) {
       at->second = batches.size();
-      batches.push_back({grounds, {}});
+      batches.push_back({cause, {}});
     }
     TaskBatch& batch = batches[at->second];
-    if (batch.grounds.object != grounds.object) batch.grounds.object.clear();
-    batch.grounds.revision = std::max(batch.grounds.revision, grounds.revision);
+    if (batch.cause.object != cause.object) batch.cause.object.clear();
+    batch.cause.revision = std::max(batch.cause.revision, cause.revision);
     batch.tasks.push_back(std::move(task));
   }
   return batches;

@@ -16,7 +16,7 @@ inline constexpr std::size_t kTasksPerRecord = 1000;
 inline constexpr std::size_t kCausesPerPlan = 32;  // more are not logged one by one
 
 struct TaskBatch {
-  Grounds grounds;
+  DecisionCause cause;
   std::vector<NewTask> tasks;  // in the order of the plan
 };
 

@@ -65,7 +65,7 @@ void TaskProgress::adopt(const FoundContainer& found, std::int64_t now_ns) {
   watch(found.info, proven ? Health::healthy : Health::starting, status_.at_ns(), now_ns);
   out_.effects.push_back(Effect::attach);
   if (proven || !watch_) return serve(now_ns);
-  go_on(now_ns);
+  resume(now_ns);
 }
 
 void TaskProgress::begin(std::int64_t now_ns) {
@@ -92,18 +92,18 @@ void TaskProgress::assigned(AssignedTaskPtr task, std::int64_t now_ns) {
     task = std::move(kept);
   }
   task_ = std::move(task);
-  go_on(now_ns);
+  resume(now_ns);
 }
 
 void TaskProgress::dismissed(std::int64_t now_ns) {
   dismissed_ = true;
-  go_on(now_ns);
+  resume(now_ns);
 }
 
-void TaskProgress::tick(std::int64_t now_ns) { go_on(now_ns); }
+void TaskProgress::tick(std::int64_t now_ns) { resume(now_ns); }
 
 // Looks at where the task stands and at what is wanted of it. Phases with an effect under way wait for its answer.
-void TaskProgress::go_on(std::int64_t now_ns) {
+void TaskProgress::resume(std::int64_t now_ns) {
   switch (phase_) {
     case Phase::preparing:
       if (!must_stop()) return;
@@ -153,7 +153,7 @@ void TaskProgress::checked(const Result<int>& exit_code, std::int64_t now_ns) {
   tell_health();
   if (watch_->health() == Health::unhealthy) return begin_stop();
   if (watch_->health() == Health::healthy && phase_ == Phase::proving) return serve(now_ns);
-  go_on(now_ns);
+  resume(now_ns);
 }
 
 // ---- answers -------------------------------------------------------------------------------------------------------
@@ -177,7 +177,7 @@ void TaskProgress::prepared(const Result<ContainerInfo>& info, std::int64_t now_
   note_container(*info);
   phase_ = Phase::ready;
   report(TASK_READY, "prepared", now_ns);
-  go_on(now_ns);
+  resume(now_ns);
 }
 
 void TaskProgress::started(const Result<ContainerInfo>& info, std::int64_t now_ns) {
@@ -195,7 +195,7 @@ void TaskProgress::started(const Result<ContainerInfo>& info, std::int64_t now_n
   phase_ = Phase::proving;
   if (!watch_) return serve(now_ns);
   if (has_ended_) return end_by_itself(now_ns);
-  go_on(now_ns);
+  resume(now_ns);
 }
 
 // It is up: healthy, or nothing to be checked.
@@ -205,7 +205,7 @@ void TaskProgress::serve(std::int64_t now_ns) {
   if (has_ended_) return end_by_itself(now_ns);  // it was quicker than the answer
   if (must_stop()) return begin_stop();
   out_.effects.push_back(Effect::serve);
-  go_on(now_ns);
+  resume(now_ns);
 }
 
 void TaskProgress::begin_stop() {
@@ -279,7 +279,7 @@ void TaskProgress::end(TaskState state, const char* message, const TaskError& er
   status_.set_reason(evicted ? task_->status().reason() : error.reason);
   status_.set_pid(0);
   report(state, message, now_ns);
-  go_on(now_ns);
+  resume(now_ns);
 }
 
 void TaskProgress::report(TaskState state, const char* message, std::int64_t now_ns) {

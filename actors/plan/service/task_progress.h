@@ -79,7 +79,7 @@ class TaskProgress {
     gone
   };
   void adopt(const FoundContainer& found, std::int64_t now_ns);
-  void go_on(std::int64_t now_ns);
+  void resume(std::int64_t now_ns);
   void begin(std::int64_t now_ns);
   void watch(const ContainerInfo& info, Health known, std::int64_t started_at_ns, std::int64_t now_ns);
   void look_after_health(std::int64_t now_ns);

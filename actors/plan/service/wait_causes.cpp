@@ -30,7 +30,7 @@ void WaitCauses::held_back(const std::string& task_id, bool follows_volumes) {
   waits_[task_id] = {changes_, follows_volumes};
 }
 
-void WaitCauses::released(const std::string& task_id, Grounds grounds) { released_[task_id] = std::move(grounds); }
+void WaitCauses::released(const std::string& task_id, DecisionCause cause) { released_[task_id] = std::move(cause); }
 
 void WaitCauses::forget(const std::string& task_id) {
   waits_.erase(task_id);
@@ -57,12 +57,12 @@ void WaitCauses::cluster_changed(const Cluster& cluster) {
     if (home.index() == cluster.revision()) moved_.push_back({++changes_, home});
 }
 
-Grounds WaitCauses::of(const WaitingTask& waiting, const std::string& node_id) const {
+DecisionCause WaitCauses::of(const WaitingTask& waiting, const std::string& node_id) const {
   const Task& task = *waiting.task;
   if (const auto found = released_.find(task.id()); found != released_.end()) return found->second;
   const auto wait = waits_.find(task.id());
   // With an error, it has waited under another leader, or for addresses.
-  if (wait == waits_.end()) return task.status().error().empty() ? next_step(task.revision()) : Grounds{};
+  if (wait == waits_.end()) return task.status().error().empty() ? next_step(task.revision()) : DecisionCause{};
   const ServiceSpec& spec = waiting.spec->spec();
   for (const Moved& moved : moved_) {
     if (moved.number <= wait->second.changes || moved.home.service() != spec.name()) continue;
@@ -72,11 +72,11 @@ Grounds WaitCauses::of(const WaitingTask& waiting, const std::string& node_id) c
   return of_node(wait->second, *waiting.spec, node_id);
 }
 
-Grounds WaitCauses::of_node(const Wait& wait, const SpecVersion& spec, const std::string& node_id) const {
+DecisionCause WaitCauses::of_node(const Wait& wait, const SpecVersion& spec, const std::string& node_id) const {
   const auto openings = openings_.find(node_id);
   if (openings == openings_.end()) return {};
   const Filters filters{spec};
-  std::vector<Grounds> room;
+  std::vector<DecisionCause> room;
   for (auto at = openings->second.rbegin(); at != openings->second.rend() && at->number > wait.changes; ++at) {
     if (at->freed) {
       if (competes(spec, filters.demand(), *at->freed)) room.push_back({Cause::ROOM_FREED, node_id, at->index});
@@ -88,8 +88,9 @@ Grounds WaitCauses::of_node(const Wait& wait, const SpecVersion& spec, const std
   }
   if (wait.follows_volumes || room.empty()) return {};
   if (room.size() == 1) return room.front();
-  const bool by_tasks = std::ranges::all_of(room, [](const Grounds& one) { return one.kind == Cause::ROOM_FREED; });
-  return by_tasks ? Grounds{Cause::ROOM_FREED, node_id} : Grounds{};
+  const bool by_tasks =
+      std::ranges::all_of(room, [](const DecisionCause& one) { return one.kind == Cause::ROOM_FREED; });
+  return by_tasks ? DecisionCause{Cause::ROOM_FREED, node_id} : DecisionCause{};
 }
 
 }  // namespace skein::plan

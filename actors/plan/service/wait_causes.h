@@ -9,14 +9,14 @@
 #include <vector>
 
 #include "actors/plan/placement/place.h"
-#include "actors/plan/service/grounds.h"
+#include "actors/plan/service/decision_cause.h"
 
 namespace skein::plan {
 
 class WaitCauses {
  public:
   void held_back(const std::string& task_id, bool follows_volumes);
-  void released(const std::string& task_id, Grounds grounds);  // from another kind of wait; it is tried next
+  void released(const std::string& task_id, DecisionCause cause);  // from another kind of wait; it is tried next
   void forget(const std::string& task_id);
   void all_tried();  // every task that waits was tried again
 
@@ -24,7 +24,7 @@ class WaitCauses {
   void room_freed(const std::string& node_id, const SpecPtr& spec, std::uint64_t index);
   void cluster_changed(const Cluster& cluster);
 
-  Grounds of(const WaitingTask& waiting, const std::string& node_id) const;
+  DecisionCause of(const WaitingTask& waiting, const std::string& node_id) const;
 
  private:
   struct Wait {
@@ -41,10 +41,10 @@ class WaitCauses {
     std::uint64_t number = 0;
     VolumeHome home;
   };
-  Grounds of_node(const Wait& wait, const SpecVersion& spec, const std::string& node_id) const;
+  DecisionCause of_node(const Wait& wait, const SpecVersion& spec, const std::string& node_id) const;
 
   std::map<std::string, Wait> waits_;
-  std::map<std::string, Grounds> released_;
+  std::map<std::string, DecisionCause> released_;
   std::map<std::string, std::vector<Opening>> openings_;  // by node, oldest first
   std::vector<Moved> moved_;
   std::uint64_t changes_ = 0;

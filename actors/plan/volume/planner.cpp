@@ -54,7 +54,7 @@ void VolumePlanner::plan_creation(const std::string& name, VolumePlan& plan) {
     creation.spec.set_name(name);
     *creation.spec.mutable_labels() = each.mount->volume_labels();
     *creation.spec.mutable_options() = each.mount->volume_options();
-    creation.cause = by.task->spec_version();
+    creation.cause_index = by.task->spec_version();
   }
 }
 

@@ -24,7 +24,7 @@ struct VolumeProposal {
 };
 struct VolumeCreation {
   VolumeSpec spec;
-  std::uint64_t cause = 0;
+  std::uint64_t cause_index = 0;
 };
 struct StackToRead {
   std::string volume;
@@ -35,7 +35,7 @@ struct VolumePlan {
   std::vector<VolumeProposal> proposals;
   std::vector<VolumeCreation> creations;
   std::vector<VolumeStop> stops;
-  std::vector<StackToRead> reads;              // answered by stack_is()
+  std::vector<StackToRead> reads;              // answered by set_stack()
   std::map<std::string, VolumeOrders> orders;  // by node, of those whose orders have changed
   std::int64_t look_again_at_ns = 0;
 };
@@ -48,16 +48,16 @@ class VolumePlanner {
   }
 
   // Each after the placer and the ledger were told. A service comes before its tasks.
-  void cluster_is(ClusterPtr cluster);
-  void volume_is(const ClusterVolumePtr& volume, bool removed, std::int64_t now_ns);
-  void service_is(const ServicePtr& service, bool removed);
-  void task_is(const TaskPtr& task, const SpecPtr& spec, bool removed);
-  void task_of_earlier_term_is(const TaskPtr& task, const SpecPtr& spec);  // after all volumes and services
-  void node_is(const std::string& id);
+  void set_cluster(ClusterPtr cluster);
+  void set_volume(const ClusterVolumePtr& volume, bool removed, std::int64_t now_ns);
+  void set_service(const ServicePtr& service, bool removed);
+  void set_task(const TaskPtr& task, const SpecPtr& spec, bool removed);
+  void set_task_of_earlier_term(const TaskPtr& task, const SpecPtr& spec);  // after all volumes and services
+  void set_node(const std::string& id);
   void node_keeps(const std::string& id, bool keeps);  // its agent has said hello
   void reported(const std::string& id, const VolumeReports& reports, std::int64_t now_ns);
-  void stack_is(const std::string& volume, std::vector<WaitingTask> tasks, std::uint64_t index);
-  void secret_is(Result<Payload> secret);  // that the setting backup.secret names
+  void set_stack(const std::string& volume, std::vector<WaitingTask> tasks, std::uint64_t index);
+  void set_secret(Result<Payload> secret);  // that the setting backup.secret names
   void set_restored_at(std::uint64_t index) { facts_.restored_at = index; }
   void set_log_kind(std::uint32_t level, bool is_drill);
   // The outcome of a proposal or a creation. `failure`: why it was refused; empty: it was not.

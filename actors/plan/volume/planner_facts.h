@@ -11,7 +11,7 @@
 
 #include "actors/plan/placement/place.h"
 #include "actors/plan/placement/volume_homes.h"
-#include "actors/plan/service/grounds.h"
+#include "actors/plan/service/decision_cause.h"
 #include "events/base/clock_jump.h"
 #include "events/base/id_map.h"
 #include "events/domain/volume.h"
@@ -60,14 +60,14 @@ struct VolumeDemand {
 
 struct VolumeStop {
   TaskPtr task;
-  Grounds grounds;
+  DecisionCause cause;
 };
 
 // The events of one record, and the tasks that are to stop.
 struct VolumeDecision {
   std::vector<Event> events = {};
-  std::uint64_t cause = 0;
-  Grounds grounds = {};  // if it has a kind, it is used instead of `cause`
+  std::uint64_t cause_index = 0;
+  DecisionCause cause = {};  // if it has a kind, it is used instead of `cause_index`
   std::vector<VolumeStop> stops = {};
   std::int64_t look_again_at_ns = 0;
 

@@ -37,7 +37,7 @@ class VolumeGate {
                              &VolumeGate::choose_node, &VolumeGate::check_node})
       if (out_.reason.empty()) (this->*check)();
     if (!out_.reason.empty()) out_.node.clear();
-    if (out_.grounds.index == 0 && has_waited_here()) out_.grounds = next_step(task_.revision());
+    if (out_.cause.index == 0 && has_waited_here()) out_.cause = next_step(task_.revision());
     return std::move(out_);
   }
 
@@ -60,7 +60,7 @@ class VolumeGate {
     // The reason of its wait may reach the log after the opening.
     const bool has_waited = index > task_.revision() || (reasons::of(task_.status()) == TaskStatus::VOLUME_OPENING &&
                                                          facts_.remembered(name).opened_at_ns >= task_.created_at_ns());
-    if (has_waited && index > out_.grounds.index) out_.grounds = {Cause::VOLUME_MOVED, {}, index};
+    if (has_waited && index > out_.cause.index) out_.cause = {Cause::VOLUME_MOVED, {}, index};
   }
 
   void find_volumes() {
@@ -110,7 +110,7 @@ class VolumeGate {
       if (facts_.restoring_since(volume) != 0) wait(fmt::format("volume {} is being restored", name));
       if (task_.spec_version() >= version || version > volume.restored_index()) continue;
       out_.is_outdated = true;  // its spec belongs to the data from before the restore
-      out_.grounds = {Cause::VOLUME_STOPS, {}, volume.restored_index()};
+      out_.cause = {Cause::VOLUME_STOPS, {}, volume.restored_index()};
       wait(fmt::format("volume {} was restored", name));
     }
     if (!out_.reason.empty()) return;

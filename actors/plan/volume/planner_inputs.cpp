@@ -126,14 +126,14 @@ void VolumePlanner::note_local_moves(const Cluster& before) {
   }
 }
 
-void VolumePlanner::cluster_is(ClusterPtr cluster) {
+void VolumePlanner::set_cluster(ClusterPtr cluster) {
   const ClusterPtr before = std::exchange(facts_.cluster, std::move(cluster));
   note_local_moves(*before);
   local_changed_ = local_changed_ || !before->local_moves().empty();
   touch_all();
 }
 
-void VolumePlanner::volume_is(const ClusterVolumePtr& volume, bool removed, std::int64_t now_ns) {
+void VolumePlanner::set_volume(const ClusterVolumePtr& volume, bool removed, std::int64_t now_ns) {
   if (facts_.began_ns == 0) facts_.began_ns = now_ns;
   const std::string& name = volume->spec().name();
   const ClusterVolumePtr before = std::exchange(facts_.volumes[name], volume);
@@ -166,7 +166,7 @@ void VolumePlanner::volume_is(const ClusterVolumePtr& volume, bool removed, std:
   names_.erase(volume->id());
 }
 
-void VolumePlanner::service_is(const ServicePtr& service, bool removed) {
+void VolumePlanner::set_service(const ServicePtr& service, bool removed) {
   VolumeFacts::KnownService& known = facts_.services[service->id()];
   const bool has_same_spec = known.service && known.service->spec_version() == service->spec_version();
   known.service = service;
@@ -195,7 +195,7 @@ void VolumePlanner::service_is(const ServicePtr& service, bool removed) {
   stacks_changed_ = true;
 }
 
-void VolumePlanner::task_is(const TaskPtr& task, const SpecPtr& spec, bool removed) {
+void VolumePlanner::set_task(const TaskPtr& task, const SpecPtr& spec, bool removed) {
   const bool is_over = removed || ended(*task);
   if (is_over || !wanted(*task)) stopping_.erase(task->id());
   if (!spec || spec->spec().task().container().mounts().empty()) return;
@@ -211,8 +211,8 @@ void VolumePlanner::task_is(const TaskPtr& task, const SpecPtr& spec, bool remov
   }
 }
 
-void VolumePlanner::task_of_earlier_term_is(const TaskPtr& task, const SpecPtr& spec) {
-  task_is(task, spec, false);
+void VolumePlanner::set_task_of_earlier_term(const TaskPtr& task, const SpecPtr& spec) {
+  set_task(task, spec, false);
   if (!spec || task->node_id().empty() || task->status().state() < TASK_ASSIGNED) return;
   index_stacks();
   const auto volumes = facts_.of_stack.find(std::string{stack_in(spec->spec().labels())});
@@ -223,7 +223,7 @@ void VolumePlanner::task_of_earlier_term_is(const TaskPtr& task, const SpecPtr& 
   }
 }
 
-void VolumePlanner::node_is(const std::string& id) {
+void VolumePlanner::set_node(const std::string& id) {
   const Node* node = facts_.placer.node(id);
   facts_.draining.erase(id);
   facts_.unheard.erase(id);
@@ -239,7 +239,7 @@ void VolumePlanner::node_is(const std::string& id) {
 
 void VolumePlanner::node_keeps(const std::string& id, bool keeps) {
   const auto [node, is_new] = facts_.nodes.try_emplace(id);
-  if (std::exchange(node->second.keeps, keeps) != keeps || is_new) node_is(id);
+  if (std::exchange(node->second.keeps, keeps) != keeps || is_new) set_node(id);
 }
 
 void VolumePlanner::reported(const std::string& id, const VolumeReports& said, std::int64_t now_ns) {
@@ -273,14 +273,14 @@ void VolumePlanner::reported(const std::string& id, const VolumeReports& said, s
   backup_changed_ = backup_changed_ || (backup.run() != 0 && backup.ended_at_ns() == 0) || !reports.backups().empty();
 }
 
-void VolumePlanner::stack_is(const std::string& volume, std::vector<WaitingTask> tasks, std::uint64_t index) {
+void VolumePlanner::set_stack(const std::string& volume, std::vector<WaitingTask> tasks, std::uint64_t index) {
   if (!facts_.volumes.contains(volume)) return;
   facts_.memory[volume].stack_tasks = std::move(tasks);
   facts_.memory[volume].stack_index = index;
   changed_.insert(volume);
 }
 
-void VolumePlanner::secret_is(Result<Payload> secret) {
+void VolumePlanner::set_secret(Result<Payload> secret) {
   secret_ = std::move(secret);
   knows_secret_ = backup_changed_ = true;
 }

@@ -95,7 +95,7 @@ void begin_due_move(const VolumeFacts& facts, const VolumeHome& home, std::int64
   move.set_automatic(true);
   out.events.push_back(local_move_begun(facts, move));
   if (facts.draining.contains(home.node_id()))
-    out.grounds = {Cause::NODE_DRAINED, home.node_id(), 0, facts.placer.node(home.node_id())->revision()};
+    out.cause = {Cause::NODE_DRAINED, home.node_id(), 0, facts.placer.node(home.node_id())->revision()};
 }
 
 bool is_leaving_with_copy(const VolumeFacts& facts, const std::string& name, const std::string& node_id) {
@@ -160,7 +160,7 @@ VolumeDecision decide_local_moves(VolumeFacts& facts, std::int64_t now_ns) {
   for (const VolumeMove& move : facts.cluster->local_moves()) {
     if (std::optional<Event> next = out.events.empty() ? next_of_move(facts, move) : std::nullopt) {
       out.events.push_back(*std::move(next));
-      out.cause = move.index();
+      out.cause_index = move.index();
       if (move.phase() == VolumeMove::CLEANING) note_uncleaned_source(facts, move, out.events);
     }
     if (move.phase() != VolumeMove::STOPPING) continue;

@@ -173,10 +173,11 @@ MoveFailure companion_failure(const VolumeFacts& facts, const std::string& name,
     if (move_of(facts, other) != nullptr || !is_stored_on(facts, other, move.from())) continue;
     const bool may_begin = move.phase() == VolumeMove::COPYING && facts.remembered(other).failed_index < move.index();
     if (may_begin) continue;
-    const std::string& cause = facts.remembered(other).failure;
+    const std::string& cause_index = facts.remembered(other).failure;
     // That text names the volume that failed first.
-    if (facts.remembered(other).failed_by_companion) return {cause, VolumeMoveFailed::COMPANION_STAYS};
-    return {"volume " + other + ", which is mounted with it, has not moved" + (cause.empty() ? "" : ": " + cause),
+    if (facts.remembered(other).failed_by_companion) return {cause_index, VolumeMoveFailed::COMPANION_STAYS};
+    return {"volume " + other + ", which is mounted with it, has not moved" +
+                (cause_index.empty() ? "" : ": " + cause_index),
             VolumeMoveFailed::COMPANION_STAYS};
   }
   return {};

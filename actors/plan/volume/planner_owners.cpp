@@ -56,9 +56,9 @@ class VolumeSteps {
     return !volume_.has_opening() && report_ != nullptr && report_->live_epoch() == volume_.epoch() &&
            facts_.is_ready(volume_.owner());
   }
-  Grounds about_node(Cause::Kind kind, const std::string& node_id) const {
+  DecisionCause about_node(Cause::Kind kind, const std::string& node_id) const {
     const Node* node = facts_.placer.node(node_id);
-    return node == nullptr ? Grounds{} : Grounds{kind, node_id, 0, node->revision()};
+    return node == nullptr ? DecisionCause{} : DecisionCause{kind, node_id, 0, node->revision()};
   }
 
   // A node that is down keeps its pool, and warns of it when it returns.
@@ -70,7 +70,7 @@ class VolumeSteps {
       if (!is_deleted && !facts_.is_lost(node_id)) return;
     }
     add().mutable_volume_removed();
-    out_.cause = volume_.revision();
+    out_.cause_index = volume_.revision();
   }
 
   void stop_tasks() {
@@ -92,14 +92,14 @@ class VolumeSteps {
     if (volume_.owner().empty()) {
       const auto demand = facts_.demands.find(name_);
       if (demand == facts_.demands.end() || demand->second.node.empty()) return;
-      out_.cause = demand->second.by.task->revision();
+      out_.cause_index = demand->second.by.task->revision();
       out_.events = owner_change(facts_, volume_, demand->second.node, volume_.opening(), std::nullopt);
     } else if (volume_.has_opening()) {
       facts_.is_lost(volume_.owner()) ? open_elsewhere() : finish_opening();
     } else if (facts_.is_lost(volume_.owner()) && !volume_.has_move()) {
       const Result<std::string> successor = successor_of(facts_, volume_, now_ns_);
       if (!successor) return;
-      out_.grounds = about_node(Cause::NODE_DOWN, volume_.owner());
+      out_.cause = about_node(Cause::NODE_DOWN, volume_.owner());
       out_.events = failover_to(facts_, volume_, *successor, now_ns_);
     }
   }
@@ -116,7 +116,7 @@ class VolumeSteps {
                                                             : opening.source().snapshot());
     opened.set_data_at_ns(report_->opened_from().at_ns());
     if (opening.reason() == VolumeOpening::FAILED_OVER) state_loss(facts_, volume_, opened);
-    out_.cause =
+    out_.cause_index =
         facts_.remembered(name_).opened_index != 0 ? facts_.remembered(name_).opened_index : volume_.revision();
   }
 
@@ -128,7 +128,7 @@ class VolumeSteps {
     const std::set<std::string> nodes = nodes_with_snapshot(facts_, *from, source.snapshot());
     if (nodes.empty() || nodes.contains(volume_.owner())) return;
     out_.events = owner_change(facts_, volume_, *nodes.begin(), volume_.opening(), std::nullopt);
-    out_.cause = volume_.revision();
+    out_.cause_index = volume_.revision();
   }
 
   // The id of the backup may be wrong, or the repository out of reach. The tasks go on with the data that they had.
@@ -149,7 +149,7 @@ class VolumeSteps {
     out_.events = owner_change(facts_, volume_, from, opening, VolumeSnapshot::BEFORE_RESTORE);
     out_.events.insert(out_.events.begin(),
                        move_failed(volume_, {"it keeps its data, because the backup cannot be restored: " + failure}));
-    out_.cause = volume_.restored_index();
+    out_.cause_index = volume_.restored_index();
   }
 
   // Nothing was written in an epoch that is not open, so no lease has to end first.
@@ -164,7 +164,7 @@ class VolumeSteps {
     } else if (returns) {
       out_.events = owner_change(facts_, volume_, opening.from(), opening, VolumeSnapshot::LEFT_BEHIND);
     }
-    out_.grounds = out_.events.empty() ? Grounds{} : about_node(Cause::NODE_DOWN, volume_.owner());
+    out_.cause = out_.events.empty() ? DecisionCause{} : about_node(Cause::NODE_DOWN, volume_.owner());
   }
 
   void follow_move() {
@@ -185,7 +185,7 @@ class VolumeSteps {
     } else if (progress.delivered() && is_unused(facts_, volume_) && companions_are_delivered(facts_, name_, move)) {
       finish_move(move, progress);
     }
-    if (!out_.events.empty()) out_.cause = move.index();
+    if (!out_.events.empty()) out_.cause_index = move.index();
   }
 
   void finish_move(const VolumeMove& move, const MoveReport& progress) {
@@ -236,13 +236,13 @@ class VolumeSteps {
     VolumeMove move = move_between(facts_, name_, owner.id(), to);
     move.set_automatic(true);
     out_.events = move_begun(volume_, move);
-    if (is_drained) out_.grounds = about_node(Cause::NODE_DRAINED, owner.id());
+    if (is_drained) out_.cause = about_node(Cause::NODE_DRAINED, owner.id());
   }
 
   void follow_options() {
     std::optional<ServiceOptions> wanted = options_of_services(facts_, volume_);
     if (wanted && wanted->decision) out_.events = std::move(wanted->decision->events);
-    if (wanted && !out_.events.empty()) out_.cause = wanted->version;
+    if (wanted && !out_.events.empty()) out_.cause_index = wanted->version;
   }
 
   VolumeFacts& facts_;

@@ -122,7 +122,7 @@ VolumeDecision decide_local_moves(VolumeFacts& facts, std::int64_t now_ns);
 struct VolumeVerdict {
   std::string node = {};                            // the task must go there,
   std::string reason = {};                          // or wait for this; neither: volumes do not decide
-  Grounds grounds = {};                             // of the end of its wait, if a volume has caused it
+  DecisionCause cause = {};                         // of the end of its wait, if a volume has caused it
   bool is_outdated = false;                         // it must be replaced
   TaskStatus::Reason code = TaskStatus::NO_REASON;  // of `reason`
 };

@@ -104,7 +104,7 @@ void decide_unlisted_data(const VolumeFacts& facts, const ClusterVolume& volume,
   for (const auto& [node_id, node] : facts.nodes) {
     if (!may_have_unlisted_data(facts, volume, node_id) || !facts.report(node_id, volume)->known()) continue;
     decision.events.push_back(left_behind_request(facts, volume, node_id, volume.last_snapshot() + 1));
-    decision.cause = volume.revision();
+    decision.cause_index = volume.revision();
     return;
   }
 }
@@ -133,7 +133,7 @@ void decide_unlisted_snapshots(const VolumeFacts& facts, const ClusterVolume& vo
       const std::size_t added = decision.events.size();
       if (volume.snapshots_size() + static_cast<int>(added) >= kListsFoundBelow) break;
       decision.events.push_back(found_snapshot(facts, volume, node_id, *held, volume.last_snapshot() + added + 1));
-      decision.cause = volume.revision();
+      decision.cause_index = volume.revision();
     }
     if (!decision.events.empty()) return;
   }
@@ -158,7 +158,7 @@ void decide_missing_snapshots(const VolumeFacts& facts, const ClusterVolume& vol
   if (missing.numbers().empty()) return;
   missing.set_failure("no node has the data");
   *decision.events.emplace_back(event_for(volume.id())).mutable_volume_snapshots_dropped() = std::move(missing);
-  decision.cause = volume.revision();
+  decision.cause_index = volume.revision();
 }
 
 }  // namespace skein::plan

@@ -70,11 +70,11 @@ void settle_requests(const VolumeFacts& facts, const ClusterVolume& volume, std:
       VolumeSnapshotTaken& event = *out.events.emplace_back(event_for(volume.id())).mutable_volume_snapshot_taken();
       event.set_number(asked.number());
       event.set_at_ns(taken_at_ns(asked, *taken, now_ns));
-      out.cause = asked.index();
+      out.cause_index = asked.index();
     } else if (const std::string why = why_not_taken(facts, volume, asked, now_ns); !why.empty()) {
       const bool asks_again = asked.kind() == VolumeSnapshot::UPDATE && !facts.is_ready(asked.node_id());
       add_dropped(volume, asked.number(), asks_again ? "" : why, out);
-      out.cause = asked.index();
+      out.cause_index = asked.index();
     } else if (asked.kind() == VolumeSnapshot::UPDATE) {
       out.look_again(deadline_of(facts, asked));
     }
@@ -210,7 +210,7 @@ void request_due(VolumeFacts& facts, const ClusterVolume& volume, std::int64_t n
   const auto demand = facts.demands.find(volume.spec().name());
   if (demand != facts.demands.end() && demand->second.snapshot_index != 0 &&
       demand->second.by.task->spec_version() > volume.covered_index()) {
-    out.cause = demand->second.by.task->spec_version();
+    out.cause_index = demand->second.by.task->spec_version();
     return out.events.push_back(
         volume::snapshot_request(volume, VolumeSnapshot::UPDATE, demand->second.snapshot_index));
   }

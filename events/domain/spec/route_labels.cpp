@@ -231,13 +231,15 @@ Result<void> complete(RouteSpec& route) {
   return {};
 }
 
-Result<void> check_places(const std::vector<RouteSpec>& routes) {
-  std::set<std::string> places;
+Result<void> check_host_paths(const std::vector<RouteSpec>& routes) {
+  std::set<std::string> host_paths;
   for (const RouteSpec& route : routes) {
-    for (const std::string& place : places_of(route))
-      if (!places.insert(place).second) return about(route, "host", ": another route of the service has " + place);
-    if (places.size() > kPlacesMax)
-      return about(route, "host", ": a service has at most " + std::to_string(kPlacesMax) + " pairs of host and path");
+    for (const std::string& host_path : host_paths_of(route))
+      if (!host_paths.insert(host_path).second)
+        return about(route, "host", ": another route of the service has " + host_path);
+    if (host_paths.size() > kHostPathsMax)
+      return about(route, "host",
+                   ": a service has at most " + std::to_string(kHostPathsMax) + " pairs of host and path");
   }
   return {};
 }
@@ -296,7 +298,7 @@ Result<std::vector<RouteSpec>> parse_routes(const ServiceSpec& spec) {
   for (const NetworkAttachmentConfig& attachment : service::networks(spec))
     if (attachment.target() == network::kHost)
       return about(routes.front(), "host", ": a service on the network host cannot have routes");
-  if (const Result<void> distinct = check_places(routes); !distinct) return distinct.refusal();
+  if (const Result<void> distinct = check_host_paths(routes); !distinct) return distinct.refusal();
   return routes;
 }
 
@@ -305,18 +307,18 @@ std::vector<RouteSpec> routes_of(const ServiceSpec& spec) {
   return routes ? *std::move(routes) : std::vector<RouteSpec>{};
 }
 
-std::vector<std::string> places_of(const RouteSpec& route) {
-  std::vector<std::string> places;
+std::vector<std::string> host_paths_of(const RouteSpec& route) {
+  std::vector<std::string> host_paths;
   for (const std::string& host : route.hosts())
-    for (const std::string& path : route.paths()) places.push_back(host + path);
-  return places;
+    for (const std::string& path : route.paths()) host_paths.push_back(host + path);
+  return host_paths;
 }
 
-std::vector<std::string> places_of(const ServiceSpec& spec) {
-  std::vector<std::string> places;
+std::vector<std::string> host_paths_of(const ServiceSpec& spec) {
+  std::vector<std::string> host_paths;
   for (const RouteSpec& route : routes_of(spec))
-    for (std::string& place : places_of(route)) places.push_back(std::move(place));
-  return places;
+    for (std::string& host_path : host_paths_of(route)) host_paths.push_back(std::move(host_path));
+  return host_paths;
 }
 
 std::string key_of(const std::string& service_id, const RouteSpec& route) { return service_id + "." + route.name(); }

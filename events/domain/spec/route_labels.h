@@ -15,9 +15,9 @@
 namespace skein::route {
 
 inline constexpr std::string_view kLabelPrefix = "skein.http.";
-inline constexpr std::size_t kRoutesMax = 20;    // of a service
-inline constexpr std::size_t kListMax = 100;     // hosts, paths or addresses of a route
-inline constexpr std::size_t kPlacesMax = 1000;  // hosts times paths, of a service
+inline constexpr std::size_t kRoutesMax = 20;       // of a service
+inline constexpr std::size_t kListMax = 100;        // hosts, paths or addresses of a route
+inline constexpr std::size_t kHostPathsMax = 1000;  // hosts times paths, of a service
 inline constexpr std::int64_t kDrainDefault_ns = 30'000'000'000;
 inline constexpr std::string_view kCookieDefault = "skein-task";
 inline constexpr std::uint16_t kHttpPort = 80;
@@ -36,8 +36,8 @@ Result<std::vector<RouteSpec>> parse_routes(const ServiceSpec& spec);
 std::vector<RouteSpec> routes_of(const ServiceSpec& spec);  // none if they are refused
 
 // A host and a path prefix as one text, "shop.example.com/api". Each belongs to one service.
-std::vector<std::string> places_of(const RouteSpec& route);
-std::vector<std::string> places_of(const ServiceSpec& spec);
+std::vector<std::string> host_paths_of(const RouteSpec& route);
+std::vector<std::string> host_paths_of(const ServiceSpec& spec);
 
 std::string key_of(const std::string& service_id, const RouteSpec& route);  // EntryRoute.key
 

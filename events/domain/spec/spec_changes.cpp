@@ -140,7 +140,7 @@ bool lacks_values(const google::protobuf::Message& spec) {
 
 void clear_values(google::protobuf::Message& spec) {
   visit_values(dynamic_cast<ServiceSpec&>(spec),
-               [](const ValuePlace& place) { place.text.replace(place.from, std::string::npos, kErasedValue); });
+               [](const ValueLocation& place) { place.text.replace(place.from, std::string::npos, kErasedValue); });
 }
 
 // `named` has names for ids, `filled` also the defaults, and `shown` what the reader may see of that.

@@ -56,7 +56,7 @@ Result<T> with_path(const std::string& path, Result<T> result) {
   return Refusal{result.refusal().code, "cannot use " + path + ": " + result.refusal().text};
 }
 
-Result<std::string> open_cluster_folder(const LogArchivePlace& place) {
+Result<std::string> open_cluster_folder(const LogArchiveLocation& place) {
   std::string folder = place.folder + "/" + place.cluster_id;
   struct stat facts {};
   if (::stat(place.folder.c_str(), &facts) != 0) return archive_fault("find the archive", place.folder, errno);
@@ -101,7 +101,7 @@ Result<void> write_archived(const std::string& temporary, const std::string& pat
 
 }  // namespace
 
-Result<Digests> archive_records(const EventLog& log, const LogArchivePlace& place, const RootHasher& tree,
+Result<Digests> archive_records(const EventLog& log, const LogArchiveLocation& place, const RootHasher& tree,
                                 std::uint64_t count, const ArchivedState& state) {
   const Result<LogPosition> before = position_in(log, LogIndex{tree.size()});
   const Result<LogPosition> last = position_in(log, LogIndex{tree.size() + count});
@@ -144,7 +144,7 @@ Result<LogArchiveContent> read_log_archive(const std::string& path, LogIndex fro
   return bytes ? with_path(path, decode_log_archive(*bytes, from, count)) : bytes.refusal();
 }
 
-Result<Digests> archived_leaves(const LogArchivePlace& place, LogIndex first, const Digest& root) {
+Result<Digests> archived_leaves(const LogArchiveLocation& place, LogIndex first, const Digest& root) {
   const std::string folder = place.folder + "/" + place.cluster_id;
   const Result<std::vector<std::string>> paths = log_archive_paths(folder, padded_index(first));
   if (!paths) return Refusal{Errc::not_found, paths.refusal().text};

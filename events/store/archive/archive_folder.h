@@ -15,7 +15,7 @@ namespace skein {
 
 inline constexpr std::uint64_t kLogArchiveFileBytesMax = std::uint64_t{4} << 30;
 
-struct LogArchivePlace {
+struct LogArchiveLocation {
   std::string folder;  // must exist: if it were created, records could end up below a mount point
   std::string cluster_id;
   std::string writer;  // the node's id
@@ -26,7 +26,7 @@ using ArchivedState = std::function<Result<std::string>(bool follows)>;
 
 // Puts the `count` records of `log` that follow those of `tree` into the archive, unless an intact file has them.
 // When it returns, the file is flushed, and was read and verified. Returns the leaves of the records.
-Result<Digests> archive_records(const EventLog& log, const LogArchivePlace& place, const RootHasher& tree,
+Result<Digests> archive_records(const EventLog& log, const LogArchiveLocation& place, const RootHasher& tree,
                                 std::uint64_t count, const ArchivedState& state);
 
 // The files of the archive in `folder` whose names begin with `prefix`, sorted.
@@ -37,6 +37,6 @@ Result<LogArchiveContent> read_log_archive(const std::string& path, LogIndex fro
                                            std::uint64_t count = kLogArchiveRecordsMax);
 
 // The leaves of the file that begins with record `first`, if they have this root. not_found: there is no such file.
-Result<Digests> archived_leaves(const LogArchivePlace& place, LogIndex first, const Digest& root);
+Result<Digests> archived_leaves(const LogArchiveLocation& place, LogIndex first, const Digest& root);
 
 }  // namespace skein

@@ -122,7 +122,7 @@ class NodeExchange {
     return true;
   }
 
-  const std::shared_ptr<Gateway> keep_;  // for streams, which outlive the route's handler
+  const std::shared_ptr<Gateway> keep_;  // for streams, which outlive the handler
   const std::unique_ptr<NodeConnection> node_;
   ResponseReader reader_;
   std::string body_;

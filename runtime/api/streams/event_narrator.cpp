@@ -284,7 +284,7 @@ void EventNarrator::seed(const View& view) {
     }
 }
 
-std::vector<Notice> EventNarrator::tell(const Record& record) {
+std::vector<Notice> EventNarrator::notices_of(const Record& record) {
   State& s = *state_;
   s.notices.clear();
   s.at_ns = record.at_ns();

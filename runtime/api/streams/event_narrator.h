@@ -31,7 +31,7 @@ class EventNarrator {
   ~EventNarrator();
   EventNarrator(EventNarrator&&) noexcept;
   void seed(const View& view);
-  std::vector<Notice> tell(const Record& record);
+  std::vector<Notice> notices_of(const Record& record);
 
  private:
   struct State;

@@ -47,13 +47,13 @@ void LogMerger::name_task(const std::string& task_id, const TaskSource& source) 
   if (named_.insert(task_id).second) client_.source(task_id, source);
 }
 
-void LogMerger::take_message(const LogPlace& place, const wire::LogLines& lines, LinePositions& seen) {
+void LogMerger::take_message(const NodeLogSource& source, const wire::LogLines& lines, LinePositions& seen) {
   for (const wire::LogGap& each : lines.gaps())
-    gap_on(place.node_id, each.task_id(), WallTime{each.until_ns()}, each.why());
+    gap_on(source.node_id, each.task_id(), WallTime{each.until_ns()}, each.why());
   for (const wire::TaskLogLine& each : lines.lines()) {
     const LogLine line{each.error_stream(), WallTime{each.at_ns()}, each.text()};
     seen[each.task_id()].pass(line);
-    if (!named_.contains(each.task_id())) name_task(each.task_id(), {each.service_id(), each.slot(), place.node_id});
+    if (!named_.contains(each.task_id())) name_task(each.task_id(), {each.service_id(), each.slot(), source.node_id});
     if (!take(each.task_id(), line)) return;
   }
 }
@@ -74,13 +74,13 @@ void LogMerger::node_is_silent(const std::string& node_id, const std::string& wh
            node_id, scope_.service_id}});
 }
 
-void LogMerger::report_lost_places() {
+void LogMerger::report_lost_sources() {
   if (query_.tail && (query_.follow || lines_ >= *query_.tail)) return;
   for (const TaskPtr& task : tasks_with_lost_container(gateway_, scope_, query_.since))
     if (!named_.contains(task->id()))
       gap_on(task->node_id(), task->id(), WallTime{task->status().at_ns()},
              "its container was lost, as in a power cut");
-  if (std::string lost = lost_places(gateway_, scope_, query_.since); !lost.empty())
+  if (std::string lost = lost_sources(gateway_, scope_, query_.since); !lost.empty())
     report({{std::move(lost), here_, scope_.service_id}, true});
 }
 
@@ -93,7 +93,7 @@ void LogMerger::report(Part part) {
 }
 
 void LogMerger::finish() {
-  report_lost_places();
+  report_lost_sources();
   if (query_.tail && lines_ >= *query_.tail) std::erase_if(parts_, [](const Part& part) { return part.is_gone; });
   if (const std::size_t count = parts_.size(); count > kMissingPartsMax + 1) {
     parts_.resize(kMissingPartsMax);

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "runtime/api/streams/log_places.h"
+#include "runtime/api/streams/log_sources.h"
 #include "runtime/api/streams/swarm_logs.h"
 
 namespace skein {
@@ -26,9 +26,9 @@ class LogMerger final : public LogTaker {
   void gap(const std::string& id, WallTime until, const std::string& why) override { gap_on(here_, id, until, why); }
 
   // Passes one message of another node on, except for its error. `seen`: how far each task was read.
-  void take_message(const LogPlace& place, const wire::LogLines& lines, LinePositions& seen);
+  void take_message(const NodeLogSource& source, const wire::LogLines& lines, LinePositions& seen);
   void node_is_silent(const std::string& node_id, const std::string& why);
-  void report_lost_places();
+  void report_lost_sources();
   void finish();  // without follow
 
  private:

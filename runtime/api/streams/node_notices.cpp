@@ -40,18 +40,18 @@ void NodeNotices::erase_values(const std::string& service_id) {
   }
 }
 
-NodeNotices::Place NodeNotices::end() const {
+NodeNotices::Cursor NodeNotices::end() const {
   const MutexLock lock{mutex_};
   return {count_};
 }
 
-std::vector<Notice> NodeNotices::next(Place& place, std::chrono::milliseconds wait) const {
+std::vector<Notice> NodeNotices::next(Cursor& cursor, std::chrono::milliseconds wait) const {
   const auto deadline = std::chrono::steady_clock::now() + wait;
   const MutexLock lock{mutex_};
-  while (count_ <= place.count && wait.count() > 0)
+  while (count_ <= cursor.count && wait.count() > 0)
     if (!grown_.wait_until(mutex_, deadline)) break;
   const std::uint64_t dropped = count_ - kept_.size();
-  const std::uint64_t from = std::max(std::exchange(place.count, count_), dropped);
+  const std::uint64_t from = std::max(std::exchange(cursor.count, count_), dropped);
   return {kept_.begin() + static_cast<std::ptrdiff_t>(from - dropped), kept_.end()};
 }
 

@@ -23,12 +23,12 @@ class NodeNotices {
   void erase_values(const std::string& service_id);
 
   // A reader's position: the number of notices before it.
-  struct Place {
+  struct Cursor {
     std::uint64_t count = 0;
   };
-  Place end() const;
-  // The kept notices from `place` on, and moves `place` after them; empty if none came within `wait`.
-  std::vector<Notice> next(Place& place, std::chrono::milliseconds wait) const;
+  Cursor end() const;
+  // The kept notices from `cursor` on, and moves `cursor` after them; empty if none came within `wait`.
+  std::vector<Notice> next(Cursor& cursor, std::chrono::milliseconds wait) const;
 
   // The time since which all notices are kept: that of begin_at(), or later if there were more than kKept.
   std::int64_t complete_since_ns() const;

@@ -22,48 +22,49 @@ constexpr std::chrono::milliseconds kNodesEvery{1000};  // for tasks on further 
 constexpr std::size_t kOrdersAhead = 16;                // orders without follow that are open at once
 constexpr int kSilentAfterOrders = 3;                   // that fail in a row; a change of leader ends one or two
 
-wire::LogOrder order_of(const LogPlace& place, const LogScope& scope, const LogQuery& query) {
+wire::LogOrder order_of(const NodeLogSource& source, const LogScope& scope, const LogQuery& query) {
   wire::LogOrder order;
-  order.set_node_id(place.node_id);
+  order.set_node_id(source.node_id);
   order.set_service_id(scope.service_id);
   for (const std::string& id : scope.services()) order.add_service_ids(id);
   order.set_task_id(scope.task_id);
   order.set_grep(scope.grep);
   order.set_out(query.out);
   order.set_err(query.err);
-  order.set_follow(query.follow && place.has_tasks);
+  order.set_follow(query.follow && source.has_tasks);
   if (query.tail) order.set_tail(*query.tail);
   order.set_since_ns(query.since.ns);
   order.set_until_ns(query.until.ns);
   return order;
 }
 
-void read_node(const LogPlace& place, LogInflow& inflow, LogMerger& merger, LogClient& client) {
+void read_node(const NodeLogSource& source, LogInflow& inflow, LogMerger& merger, LogClient& client) {
   LinePositions seen;
   std::string why;
   while (!client.gone()) {
     const auto lines = inflow.next(kGoneCheckEvery);
     if (!lines) continue;
-    merger.take_message(place, *lines, seen);
+    merger.take_message(source, *lines, seen);
     why += lines->error();
     if (lines->end()) break;
   }
   if (why.empty()) return;
-  if (place.has_tasks)
+  if (source.has_tasks)
     merger.trouble(why);
   else
-    merger.node_is_silent(place.node_id, why);
+    merger.node_is_silent(source.node_id, why);
 }
 
 void read_other_nodes(Gateway& gateway, const LogScope& scope, const LogQuery& query, LogMerger& merger,
                       LogClient& client) {
   std::optional<LogIndex> checked;
-  const std::vector<LogPlace> places = log_places(gateway, scope, checked).value_or(std::vector<LogPlace>{});
+  const std::vector<NodeLogSource> sources =
+      log_sources(gateway, scope, checked).value_or(std::vector<NodeLogSource>{});
   std::deque<std::unique_ptr<LogInflow>> ahead;
-  for (std::size_t n = 0; n < places.size() && !client.gone(); ++n, ahead.pop_front()) {
-    while (ahead.size() < kOrdersAhead && n + ahead.size() < places.size())
-      ahead.push_back(gateway.read_logs(order_of(places[n + ahead.size()], scope, query)));
-    read_node(places[n], *ahead.front(), merger, client);
+  for (std::size_t n = 0; n < sources.size() && !client.gone(); ++n, ahead.pop_front()) {
+    while (ahead.size() < kOrdersAhead && n + ahead.size() < sources.size())
+      ahead.push_back(gateway.read_logs(order_of(sources[n + ahead.size()], scope, query)));
+    read_node(sources[n], *ahead.front(), merger, client);
   }
 }
 
@@ -75,7 +76,7 @@ class SwarmFollower {
       : gateway_{gateway}, scope_{scope}, query_{query}, merger_{merger}, here_{containers, scope, query} {}
 
   void run(LogClient& client) {
-    merger_.report_lost_places();
+    merger_.report_lost_sources();
     for (auto next_check = std::chrono::steady_clock::now(); !client.gone();) {
       if (const auto now = std::chrono::steady_clock::now(); now >= next_check) {
         if (has_manager_ended()) return client.trouble("the daemon is stopping, or this node was demoted");
@@ -93,7 +94,7 @@ class SwarmFollower {
 
  private:
   struct RemoteNode {
-    LogPlace place;
+    NodeLogSource source;
     std::unique_ptr<LogInflow> inflow;  // null: it has no order
     LinePositions seen;
     int failures = 0;         // orders in a row that have ended because the node or the leader has gone
@@ -110,15 +111,15 @@ class SwarmFollower {
 
   // Orders the logs of each node that has tasks and no order, or whose last order has failed.
   void order_logs() {
-    if (auto places = log_places(gateway_, scope_, checked_)) wanted_ = *std::move(places);
-    for (const LogPlace& place : wanted_) {
-      const auto [entry, is_new] = nodes_.try_emplace(place.node_id);
+    if (auto sources = log_sources(gateway_, scope_, checked_)) wanted_ = *std::move(sources);
+    for (const NodeLogSource& source : wanted_) {
+      const auto [entry, is_new] = nodes_.try_emplace(source.node_id);
       RemoteNode& node = entry->second;
-      node.place = place;
+      node.source = source;
       node.needs_tail = is_new ? is_first_look_ : node.needs_tail && !node.inflow;
       if (node.inflow)
         node.failures = 0;
-      else if (place.has_tasks || node.failures > 0)
+      else if (source.has_tasks || node.failures > 0)
         place_order(node);
       else if (is_new)
         unread_.push_back(&node);
@@ -138,7 +139,7 @@ class SwarmFollower {
 
   // From where each task was left.
   void place_order(RemoteNode& node) {
-    wire::LogOrder order = order_of(node.place, scope_, query_);
+    wire::LogOrder order = order_of(node.source, scope_, query_);
     if (query_.tail && !node.needs_tail) {  // it would leave out lines that were written since the start
       order.clear_tail();
       order.set_since_ns(std::max(query_.since, began_).ns);
@@ -157,7 +158,7 @@ class SwarmFollower {
   bool take_message(RemoteNode& node) {
     const auto lines = node.inflow ? node.inflow->next(std::chrono::milliseconds{0}) : nullptr;
     if (!lines) return false;
-    merger_.take_message(node.place, *lines, node.seen);
+    merger_.take_message(node.source, *lines, node.seen);
     if (!lines->end()) {
       if (!lines->error().empty()) merger_.trouble(lines->error());
       return true;
@@ -171,7 +172,7 @@ class SwarmFollower {
     }
     node.failures = lines->error().empty() ? 0 : node.failures + 1;
     if (node.failures == 0 || node.failures == kSilentAfterOrders) node.needs_tail = false;
-    if (node.failures == kSilentAfterOrders) merger_.node_is_silent(node.place.node_id, lines->error());
+    if (node.failures == kSilentAfterOrders) merger_.node_is_silent(node.source.node_id, lines->error());
     return true;
   }
 
@@ -181,7 +182,7 @@ class SwarmFollower {
   LogMerger& merger_;
   ScopeLogs here_;
   std::optional<LogIndex> checked_;
-  std::vector<LogPlace> wanted_;             // log_places() at checked_
+  std::vector<NodeLogSource> wanted_;        // log_sources() at checked_
   std::map<std::string, RemoteNode> nodes_;  // by node
   std::deque<RemoteNode*> unread_;           // nodes without tasks
   std::size_t first_orders_ = 0;

@@ -12,11 +12,11 @@
 namespace skein {
 namespace {
 
-struct DiskPlace {
+struct DiskLocation {
   std::string point, note;
 };
 
-std::array<DiskPlace, 3> disk_places(const std::string& root, const std::string& name) {
+std::array<DiskLocation, 3> disk_locations(const std::string& root, const std::string& name) {
   return {{{root, root + ".disks/root-" + name},
            {root + "/" + name, root + ".disks/folder-" + name},
            {root + "/" + name + "/_data", root + ".disks/data-" + name}}};
@@ -25,7 +25,7 @@ std::array<DiskPlace, 3> disk_places(const std::string& root, const std::string&
 }  // namespace
 
 void note_volume_disks(const std::string& root, const std::string& name) {
-  for (const DiskPlace& place : disk_places(root, name)) {
+  for (const DiskLocation& place : disk_locations(root, name)) {
     struct statx info = {};  // is_mount_point() is also true after an error
     if (!is_mount_point(place.point) || ::statx(AT_FDCWD, place.point.c_str(), AT_STATX_DONT_SYNC, 0, &info) != 0)
       continue;
@@ -35,11 +35,11 @@ void note_volume_disks(const std::string& root, const std::string& name) {
 }
 
 void forget_volume_disks(const std::string& root, const std::string& name) {
-  for (const DiskPlace& place : disk_places(root, name)) ::unlink(place.note.c_str());
+  for (const DiskLocation& place : disk_locations(root, name)) ::unlink(place.note.c_str());
 }
 
 bool lacks_volume_disk(const std::string& root, const std::string& name) {
-  return std::ranges::any_of(disk_places(root, name), [](const DiskPlace& place) {
+  return std::ranges::any_of(disk_locations(root, name), [](const DiskLocation& place) {
     return ::access(place.note.c_str(), F_OK) == 0 && !is_mount_point(place.point);
   });
 }

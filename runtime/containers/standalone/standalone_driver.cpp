@@ -121,7 +121,7 @@ void StandaloneDriver::check_health(const std::string& key, const HealthConfig& 
 }
 
 void StandaloneDriver::show_health(const std::string& key, Health health, std::uint64_t failing) {
-  executor_.health_is(TaskId{key}, health, failing);
+  executor_.set_health(TaskId{key}, health, failing);
 }
 
 }  // namespace skein

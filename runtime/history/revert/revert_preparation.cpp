@@ -60,7 +60,7 @@ class RevertPreparation {
   Result<void> check_unchanged_since(const plan::RevertDraft& draft);
   Result<void> add_data(plan::RevertDraft& draft);
   void check_cluster(const plan::RevertDraft& draft);
-  void check_image(const ImageNeeds& needs, const ImagePlaces& places);
+  void check_image(const ImageNeeds& needs, const ImageLocations& locations);
   Result<void> check_images(const std::vector<plan::NeededImage>& images);
   void describe(plan::RevertDraft draft);
 
@@ -134,13 +134,13 @@ plan::RevertOptions RevertPreparation::options() const {
     const Result<std::string> first = gateway_.payload(one), second = gateway_.payload(other);
     return first && second && file::same_data(*first, *second);
   };
-  options.name_has_moved = [this, known = std::map<std::string, std::vector<ImagePlace>>{}](
+  options.name_has_moved = [this, known = std::map<std::string, std::vector<ImageLocation>>{}](
                                const std::string& name, const std::string& id) mutable {
-    const auto [places, is_new] = known.try_emplace(name);
+    const auto [locations, is_new] = known.try_emplace(name);
     if (is_new)
-      if (Result<ImagePlaces> asked = ports_.locate_images({name})) places->second = std::move(asked->of[name]);
-    const auto is_other = [&id](const ImagePlace& place) { return place.image_id != id; };
-    return places->second.empty() || std::ranges::any_of(places->second, is_other);
+      if (Result<ImageLocations> asked = ports_.locate_images({name})) locations->second = std::move(asked->of[name]);
+    const auto is_other = [&id](const ImageLocation& location) { return location.image_id != id; };
+    return locations->second.empty() || std::ranges::any_of(locations->second, is_other);
   };
   return options;
 }
@@ -204,10 +204,10 @@ void RevertPreparation::check_cluster(const plan::RevertDraft& draft) {
                     plan::kRevertStepsMax, plan::kRevertBytesMax / 1024 / 1024));
 }
 
-void RevertPreparation::check_image(const ImageNeeds& needs, const ImagePlaces& places) {
+void RevertPreparation::check_image(const ImageNeeds& needs, const ImageLocations& locations) {
   const plan::NeededImage& image = *needs.front();
-  if (const auto found = places.of.find(image.on_nodes); found != places.of.end() && !found->second.empty()) {
-    if (image.in_registry.empty() && std::ranges::none_of(found->second, &ImagePlace::supplies))
+  if (const auto found = locations.of.find(image.on_nodes); found != locations.of.end() && !found->second.empty()) {
+    if (image.in_registry.empty() && std::ranges::none_of(found->second, &ImageLocation::supplies))
       plan_.add_warnings("The image of " + services_in_need(needs) +
                          " is only on workers without the label skein.images=share; other nodes cannot run it.");
     return;
@@ -216,14 +216,14 @@ void RevertPreparation::check_image(const ImageNeeds& needs, const ImagePlaces& 
   std::string why =
       fmt::format("no node has the image {}{} of {}", image.name,
                   is_pinned ? " (" + image_pins::short_image_id(image.on_nodes) + ")" : "", services_in_need(needs));
-  if (!places.silent.empty()) why += fmt::format(" ({} did not answer)", places.silent.size());
+  if (!locations.silent.empty()) why += fmt::format(" ({} did not answer)", locations.silent.size());
   if (!image.in_registry.empty() && ports_.find_in_registry) {
     const Result<std::string> auth = image.auth_payload.empty() ? std::string{} : gateway_.payload(image.auth_payload);
     const Result<void> found = ports_.find_in_registry(image.in_registry, auth ? *auth : std::string{});
     if (found) return;
     why += ", and its registry does not supply it: " + found.refusal().text;
   }
-  if (!is_pinned && !places.silent.empty()) return plan_.add_warnings("Perhaps " + why + ".");
+  if (!is_pinned && !locations.silent.empty()) return plan_.add_warnings("Perhaps " + why + ".");
   plan_.add_refusals(why + (is_pinned ? "; --current-images uses what its name means at present" : ""));
 }
 
@@ -233,9 +233,9 @@ Result<void> RevertPreparation::check_images(const std::vector<plan::NeededImage
   for (auto first = distinct.begin(); first != distinct.end();) {
     std::vector<std::string> asked;
     for (; first != distinct.end() && asked.size() < kImagesAskedMax; ++first) asked.push_back(first->first);
-    const Result<ImagePlaces> places = ports_.locate_images(asked);
-    if (!places) return places.refusal();
-    for (const std::string& reference : asked) check_image(distinct.at(reference), *places);
+    const Result<ImageLocations> locations = ports_.locate_images(asked);
+    if (!locations) return locations.refusal();
+    for (const std::string& reference : asked) check_image(distinct.at(reference), *locations);
   }
   return {};
 }

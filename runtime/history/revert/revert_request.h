@@ -11,7 +11,7 @@
 #include "actors/ports/gateway.h"
 #include "events/base/rng.h"
 #include "events/proto/revert.pb.h"
-#include "runtime/query/image_places.h"
+#include "runtime/query/image_locations.h"
 
 namespace skein {
 
@@ -21,7 +21,7 @@ struct RevertPorts {
   Gateway& gateway;
   // Whether the caller may give this command.
   std::function<Result<void>(const Command&)> admit;
-  std::function<Result<ImagePlaces>(const std::vector<std::string>& references)> locate_images;
+  std::function<Result<ImageLocations>(const std::vector<std::string>& references)> locate_images;
   // Empty: no registry is asked.
   std::function<Result<void>(const std::string& reference, const std::string& auth)> find_in_registry = {};
   // Asks the leader. Empty: no owner is known to have a snapshot.

@@ -52,7 +52,7 @@ void LayerDownloads::finish(std::size_t at, const Result<void>& outcome) {
     failure_ = outcome.refusal();
 }
 
-Result<void> LayerDownloads::go_on() const {
+Result<void> LayerDownloads::resume() const {
   if (gate_.is_closed()) return Refusal{Errc::failed_precondition, "download stopped: another part of it failed"};
   return {};
 }
@@ -62,7 +62,7 @@ Result<void> LayerDownloads::wait_to_retry(const std::string& id, std::chrono::m
     tell_status(progress_, "Retrying in " + std::to_string(count) + (count == 1 ? " second" : " seconds"), id);
   const std::stop_callback interrupt{stop_, [this] { gate_.refuse(); }};
   gate_.wait_for(length);
-  return go_on();
+  return resume();
 }
 
 void LayerDownloads::work() {
@@ -95,7 +95,7 @@ Result<void> LayerDownloads::download(RegistryClient& registry, const Descriptor
     if (end > passed && !sink(bytes.substr(passed - at))) return Result<void>{Refusal{Errc::fault, "not unpacked"}};
     passed = std::max(passed, end);
     meter.at(end);
-    return go_on();
+    return resume();
   };
   const auto between_attempts = [&](std::chrono::milliseconds length) { return wait_to_retry(id, length); };
   if (auto r = registry.blob(blob, take, between_attempts); !r) return r;

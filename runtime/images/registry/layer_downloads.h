@@ -48,7 +48,7 @@ class LayerDownloads {
   void work();
   Result<void> fetch(RegistryClient& registry, const WantedLayer& layer);
   Result<void> download(RegistryClient& registry, const Descriptor& blob, const ByteSink& sink);
-  Result<void> go_on() const;                                                           // refuses once something failed
+  Result<void> resume() const;                                                          // refuses once something failed
   Result<void> wait_to_retry(const std::string& id, std::chrono::milliseconds length);  // or until something fails
 
   void finish(std::size_t at, const Result<void>& outcome);

@@ -55,14 +55,15 @@ Result<std::string> begin_backup_run(const Restic& restic, const BackupOrder& or
 }
 
 // restic reads a file again unless it has the path that it had in the previous snapshot. So the path is a link.
-Result<std::string> back_up_volume_snapshot(const Restic& restic, const BackupOrder& order, const BackupSite& site) {
+Result<std::string> back_up_volume_snapshot(const Restic& restic, const BackupOrder& order,
+                                            const BackupContext& context) {
   if (order.volume_id().empty() || !std::ranges::all_of(order.volume_id(), is_alphanumeric))
     return invalid("the order names no volume");
   if (auto answers = restic.call({.words = {"unlock"}}); !answers) return answers;
-  const std::string link = site.scratch + "/" + order.volume_id();
+  const std::string link = context.scratch + "/" + order.volume_id();
   std::error_code error;
   std::filesystem::remove(link, error);
-  std::filesystem::create_directory_symlink(site.snapshot, link, error);
+  std::filesystem::create_directory_symlink(context.snapshot, link, error);
   if (error) return Refusal{Errc::fault, "cannot create " + link + ": " + error.message()};
   auto id = restic.store(link, {"_data"}, tags_of_volume(order), {order.at_ns()});
   std::filesystem::remove(link, error);
@@ -70,13 +71,13 @@ Result<std::string> back_up_volume_snapshot(const Restic& restic, const BackupOr
 }
 
 // The images come second, so that those of the services in the manager's backup are among them or are newer.
-Result<std::string> store_manager_backup(const Restic& restic, const BackupOrder& order, const BackupSite& site,
+Result<std::string> store_manager_backup(const Restic& restic, const BackupOrder& order, const BackupContext& context,
                                          const std::string& folder, std::string& missing_images) {
   std::vector<std::string> files{std::string{kClusterBackupFile}};
-  if (auto written = write_sealed(restic, folder + "/" + files.front(), site.write_manager_backup); !written)
+  if (auto written = write_sealed(restic, folder + "/" + files.front(), context.write_manager_backup); !written)
     return written.refusal();
   const Result<StoredImages> stored =
-      site.images.list ? store_images(restic, order, site.images, folder) : StoredImages{};
+      context.images.list ? store_images(restic, order, context.images, folder) : StoredImages{};
   if (!stored) return stored.refusal();
   missing_images = stored->failure;
   std::set<std::string> needed{order.needed().begin(), order.needed().end()};
@@ -118,15 +119,16 @@ Result<void> forget_outdated(const Restic& restic, const std::string& newest, co
   return {};
 }
 
-Result<std::string> back_up_cluster_and_forget(const Restic& restic, const BackupOrder& order, const BackupSite& site) {
+Result<std::string> back_up_cluster_and_forget(const Restic& restic, const BackupOrder& order,
+                                               const BackupContext& context) {
   if (auto answers = restic.call({.words = {"unlock"}}); !answers) return answers;
-  const std::string folder = site.scratch + kClusterScratch;
+  const std::string folder = context.scratch + kClusterScratch;
   std::error_code error;
   std::filesystem::remove_all(folder, error);
   std::filesystem::create_directory(folder, error);
   if (error) return Refusal{Errc::fault, "cannot create " + folder + ": " + error.message()};
   std::string missing_images;
-  auto id = store_manager_backup(restic, order, site, folder, missing_images);
+  auto id = store_manager_backup(restic, order, context, folder, missing_images);
   std::filesystem::remove_all(folder, error);
   if (!id) return id;
   if (const Result<void> complete = check_needed_backups(restic, order); !complete)
@@ -144,16 +146,17 @@ bool keeps_holes(const Restic& restic) {
 
 }  // namespace
 
-Restic restic_of(const BackupOrder& order, const BackupSite& site, const Gate& gate) {
-  return {{order.environment().begin(), order.environment().end()}, site.scratch, [&gate] { return gate.is_closed(); }};
+Restic restic_of(const BackupOrder& order, const BackupContext& context, const Gate& gate) {
+  return {
+      {order.environment().begin(), order.environment().end()}, context.scratch, [&gate] { return gate.is_closed(); }};
 }
 
-Result<Restic> restic_to_write(const BackupOrder& order, const BackupSite& site, const Gate& gate) {
-  if (site.is_drill)
+Result<Restic> restic_to_write(const BackupOrder& order, const BackupContext& context, const Gate& gate) {
+  if (context.is_drill)
     return Refusal{Errc::failed_precondition,
                    "a drill or an unconfirmed restore writes no backups to the repository; to confirm a restore, run "
                    "\"docker swarm init --force-new-cluster\" on the restored manager"};
-  Restic restic = restic_of(order, site, gate);
+  Restic restic = restic_of(order, context, gate);
   // Without a host, `forget` would apply to all snapshots of the repository.
   if (!restic.variable(backup::kHostVariable).starts_with(backup::kHostPrefix))
     return invalid("the order names no cluster");
@@ -165,9 +168,9 @@ std::string tags_of_volume(const BackupOrder& order) {
   return kind + ",name=" + order.volume() + ",id=" + order.volume_id();
 }
 
-Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite& site, const Gate& gate) {
-  if (order.has_manager()) return store_through_manager(order, site, gate);
-  const Result<Restic> opened = restic_to_write(order, site, gate);
+Result<std::string> run_backup_order(const BackupOrder& order, const BackupContext& context, const Gate& gate) {
+  if (order.has_manager()) return store_through_manager(order, context, gate);
+  const Result<Restic> opened = restic_to_write(order, context, gate);
   if (!opened) return opened.refusal();
   const Restic& restic = *opened;
   switch (order.kind()) {
@@ -175,10 +178,10 @@ Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite&
       return begin_backup_run(restic, order);
     case BackupOrder::VOLUME:
     case BackupOrder::PLAIN:
-      return back_up_volume_snapshot(restic, order, site);
+      return back_up_volume_snapshot(restic, order, context);
     case BackupOrder::CLUSTER:
-      if (!site.write_manager_backup) return Refusal{Errc::failed_precondition, "this node is not a manager"};
-      return back_up_cluster_and_forget(restic, order, site);
+      if (!context.write_manager_backup) return Refusal{Errc::failed_precondition, "this node is not a manager"};
+      return back_up_cluster_and_forget(restic, order, context);
     default:
       return Refusal{Errc::unimplemented, "this step of a backup needs a later release of skein on the node"};
   }
@@ -215,11 +218,11 @@ Result<void> restore_snapshot(const Restic& restic, const ResticSnapshot& snapsh
   return without_value(restic.call(restoring));
 }
 
-Result<void> restore_volume_backup(const BackupOrder& order, const std::string& folder, const BackupSite& site,
+Result<void> restore_volume_backup(const BackupOrder& order, const std::string& folder, const BackupContext& context,
                                    const Gate& gate) {
   const auto fetch = [&]() -> Result<void> {
-    if (order.has_manager()) return fetch_through_manager(order, folder, site, gate);
-    const Restic restic = restic_of(order, site, gate);
+    if (order.has_manager()) return fetch_through_manager(order, folder, context, gate);
+    const Restic restic = restic_of(order, context, gate);
     const Result<ResticSnapshot> snapshot = find_volume_backup(restic, order.snapshot());
     return snapshot ? restore_snapshot(restic, *snapshot, folder) : snapshot.refusal();
   };

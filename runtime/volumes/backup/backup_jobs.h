@@ -19,7 +19,7 @@ class VolumePeerClient;
 
 inline constexpr const char* kRelayScratch = "/relay";
 
-struct BackupSite {
+struct BackupContext {
   // Always the same folder on a node, on its disk; it is created. It keeps restic's cache between jobs.
   std::string scratch;
   std::string snapshot;  // with VOLUME and PLAIN: the folder that contains `_data`
@@ -31,19 +31,19 @@ struct BackupSite {
 
 // Returns what goes into BackupReport.id: restic's id of the new snapshot; with BEGIN, the short ids of the cluster's
 // newest snapshots, separated by spaces.
-Result<std::string> run_backup_order(const BackupOrder& order, const BackupSite& site, const Gate& gate);
+Result<std::string> run_backup_order(const BackupOrder& order, const BackupContext& context, const Gate& gate);
 
 // Removes what a killed daemon has left in `scratch`: copies of the manager's keys and log, and of volumes.
 void discard_cluster_backup(const std::string& scratch);
 
 // Creates `folder`/_data from the backup of an order FETCH. `folder` exists, and has no `_data`. After a refusal the
 // caller deletes what is in it.
-Result<void> restore_volume_backup(const BackupOrder& order, const std::string& folder, const BackupSite& site,
+Result<void> restore_volume_backup(const BackupOrder& order, const std::string& folder, const BackupContext& context,
                                    const Gate& gate);
 
 // The steps that backup_relay.h shares.
-Restic restic_of(const BackupOrder& order, const BackupSite& site, const Gate& gate);
-Result<Restic> restic_to_write(const BackupOrder& order, const BackupSite& site, const Gate& gate);
+Restic restic_of(const BackupOrder& order, const BackupContext& context, const Gate& gate);
+Result<Restic> restic_to_write(const BackupOrder& order, const BackupContext& context, const Gate& gate);
 std::string tags_of_volume(const BackupOrder& order);
 Result<ResticSnapshot> find_volume_backup(const Restic& restic, const std::string& id);
 bool is_volume_archive(const ResticSnapshot& snapshot);  // volume_archive.h

@@ -94,21 +94,21 @@ Result<void> send_archive(const Restic& restic, const BackupOrder& order, int so
 
 }  // namespace
 
-Result<std::string> store_through_manager(const BackupOrder& order, const BackupSite& site, const Gate& gate) {
+Result<std::string> store_through_manager(const BackupOrder& order, const BackupContext& context, const Gate& gate) {
   TransferPart first;
   first.set_store_backup(order.key());
   std::string id;
-  TransferProgram tar{volume_packer(site.snapshot), TransferProgram::Joined::output};
+  TransferProgram tar{volume_packer(context.snapshot), TransferProgram::Joined::output};
   tar.on_input = [&id](std::string_view part) { id += part.substr(0, kSnapshotIdDigits - id.size()); };
   tar.idle_max = kRelayIdleMax;
   const Result<void> sent = call_manager(gate, [&] {
     id.clear();
-    return site.peers->transfer({order.manager().node_id(), order.manager().host()}, first, tar);
+    return context.peers->transfer({order.manager().node_id(), order.manager().host()}, first, tar);
   });
   return sent ? Result<std::string>{id} : sent.refusal();
 }
 
-Result<void> fetch_through_manager(const BackupOrder& order, const std::string& folder, const BackupSite& site,
+Result<void> fetch_through_manager(const BackupOrder& order, const std::string& folder, const BackupContext& context,
                                    const Gate& gate) {
   TransferPart first;
   first.set_fetch_backup(order.snapshot());
@@ -117,14 +117,14 @@ Result<void> fetch_through_manager(const BackupOrder& order, const std::string& 
   return call_manager(gate, [&] {
     std::error_code ignored;
     std::filesystem::remove_all(folder + "/_data", ignored);
-    return site.peers->transfer({order.manager().node_id(), order.manager().host()}, first, tar);
+    return context.peers->transfer({order.manager().node_id(), order.manager().host()}, first, tar);
   });
 }
 
-Result<void> relay_backup(const BackupOrder& order, const IncomingTransfer& transfer, const BackupSite& site,
+Result<void> relay_backup(const BackupOrder& order, const IncomingTransfer& transfer, const BackupContext& context,
                           const Gate& gate) {
   const bool fetches = order.kind() == BackupOrder::FETCH;
-  const Result<Restic> restic = fetches ? restic_of(order, site, gate) : restic_to_write(order, site, gate);
+  const Result<Restic> restic = fetches ? restic_of(order, context, gate) : restic_to_write(order, context, gate);
   if (!restic) return restic.refusal();
   TransferProgram program;
   program.process.argv = {"the leader's restic"};

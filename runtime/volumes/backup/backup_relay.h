@@ -15,12 +15,12 @@ namespace skein {
 struct IncomingTransfer;
 
 // On a worker, for an order that has a manager. They do what run_backup_order() and restore_volume_backup() do.
-Result<std::string> store_through_manager(const BackupOrder& order, const BackupSite& site, const Gate& gate);
-Result<void> fetch_through_manager(const BackupOrder& order, const std::string& folder, const BackupSite& site,
+Result<std::string> store_through_manager(const BackupOrder& order, const BackupContext& context, const Gate& gate);
+Result<void> fetch_through_manager(const BackupOrder& order, const std::string& folder, const BackupContext& context,
                                    const Gate& gate);
 
 // On the leader's node, for one of VolumeOrders.relayed.
-Result<void> relay_backup(const BackupOrder& order, const IncomingTransfer& transfer, const BackupSite& site,
+Result<void> relay_backup(const BackupOrder& order, const IncomingTransfer& transfer, const BackupContext& context,
                           const Gate& gate);
 
 }  // namespace skein

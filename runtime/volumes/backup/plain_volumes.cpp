@@ -110,7 +110,7 @@ std::shared_ptr<void> PlainVolumeBackups::pause_writers(const std::string& volum
   return pause;
 }
 
-Result<std::string> PlainVolumeBackups::store(BackupOrder order, BackupSite site) const {
+Result<std::string> PlainVolumeBackups::store(BackupOrder order, BackupContext context) const {
   Result<std::string> folder = folder_to_store(order);
   if (!folder || folder->empty()) return folder;
   const std::shared_ptr<void> cleanup{nullptr, [this](void*) { discard_copy(); }};
@@ -119,8 +119,8 @@ Result<std::string> PlainVolumeBackups::store(BackupOrder order, BackupSite site
     return has_changed_since(*folder + "/_data", since, rsync ? kQuietTime : kQuietTimeWithoutCopy, options_.gate);
   };
   if (!has_changed()) {
-    site.snapshot = *folder;
-    Result<std::string> id = run_backup_order(order, site, options_.gate);
+    context.snapshot = *folder;
+    Result<std::string> id = run_backup_order(order, context, options_.gate);
     if (!has_changed()) return id;
     order.set_at_ns(order.at_ns() + kLaterAttempt_ns);  // so that restic does not call the first one the latest
   }
@@ -128,8 +128,8 @@ Result<std::string> PlainVolumeBackups::store(BackupOrder order, BackupSite site
   const auto pause = [&](std::chrono::seconds limit) { return pause_writers(order.volume(), limit); };
   if (auto copied = copy_at_one_instant({*folder, copy_folder(), *rsync, pause}, options_.gate); !copied)
     return copied.refusal();
-  site.snapshot = copy_folder();
-  return run_backup_order(order, site, options_.gate);
+  context.snapshot = copy_folder();
+  return run_backup_order(order, context, options_.gate);
 }
 
 // ---- fetching ------------------------------------------------------------------------------------------------------
@@ -167,12 +167,12 @@ Result<void> PlainVolumeBackups::install(const std::string& volume) const {
   return adopted;
 }
 
-Result<void> PlainVolumeBackups::fetch(const BackupOrder& order, const BackupSite& site) const {
+Result<void> PlainVolumeBackups::fetch(const BackupOrder& order, const BackupContext& context) const {
   if (Result<void> replaceable = check_replaceable(order.volume()); !replaceable) return replaceable;
   discard_fetch();
   const std::string folder = fetch_folder() + "/backup";
   Result<void> done = create_empty_folder(folder);
-  if (done) done = restore_volume_backup(order, folder, site, options_.gate);
+  if (done) done = restore_volume_backup(order, folder, context, options_.gate);
   if (done) done = install(order.volume());
   discard_fetch();
   return done;

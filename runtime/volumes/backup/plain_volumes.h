@@ -34,9 +34,9 @@ class PlainVolumeBackups {
   explicit PlainVolumeBackups(Options options) : options_{std::move(options)} {}
 
   // Returns restic's id of a snapshot that is of one instant. Empty: the volume is absent, and may be.
-  Result<std::string> store(BackupOrder order, BackupSite site) const;
+  Result<std::string> store(BackupOrder order, BackupContext context) const;
   // A volume of that name becomes NAME.before-restore. After a refusal it is as it was.
-  Result<void> fetch(const BackupOrder& order, const BackupSite& site) const;
+  Result<void> fetch(const BackupOrder& order, const BackupContext& context) const;
   void discard_copy() const;  // these two delete what a daemon that was killed has left
   void discard_fetch() const;
 

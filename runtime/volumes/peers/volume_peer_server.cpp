@@ -23,7 +23,7 @@
 #include "runtime/wire/acceptor.h"
 #include "runtime/wire/channel.h"
 #include "runtime/wire/grpc_log.h"
-#include "runtime/wire/stranger_connections.h"
+#include "runtime/wire/unauthenticated_connections.h"
 
 namespace skein {
 namespace {
@@ -87,7 +87,7 @@ struct VolumePeerServer::State final : VolumePeers::CallbackService {
 
   const Options options;
   Wakeup stopped;
-  StrangerConnections strangers;
+  UnauthenticatedConnections unauthenticated;
   std::atomic<std::size_t> transfers{0};
   std::map<std::string, std::size_t> transfers_by_node;  // the event loop owns it
   WorkPool threads{kTransfersMax};
@@ -107,7 +107,7 @@ Result<std::string> VolumePeerServer::State::caller_of(grpc::CallbackServerConte
     return Refusal{Errc::unauthenticated, "the caller's certificate is of another swarm"};
   if (caller->valid_until < system_time())
     return Refusal{Errc::unauthenticated, "the caller's certificate has expired"};
-  strangers.is_of_node(context.peer());
+  unauthenticated.is_of_node(context.peer());
   return caller->node_id;
 }
 
@@ -192,7 +192,7 @@ Result<std::unique_ptr<VolumePeerServer>> VolumePeerServer::start(Options option
   auto acceptor = Acceptor::listen(state->options.listen, [taker = state.get()](int fd, const std::string&) {
     const int on = 1;
     ::setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
-    taker->strangers.add(fd);
+    taker->unauthenticated.add(fd);
     grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
     connection.fd = fd;
     taker->in->HandleNewConnection(&connection);

@@ -23,7 +23,7 @@ class PoolSet {
  public:
   struct Options {
     std::string folder;  // created with the first pool
-    BackupSite backups;
+    BackupContext backups;
     Volumes& volumes;
     const VolumeUsers& users;
     const Gate& gate;  // ends programs and pauses

@@ -48,7 +48,7 @@ grpc::ServerUnaryReactor* EnrollService::run(grpc::CallbackServerContext& contex
     return answered;
   }
   CallSlots::Slot slot =
-      caller->node_id.empty() ? calls_.slots.for_stranger(host_of(context.peer())) : calls_.slots.for_node();
+      caller->node_id.empty() ? calls_.slots.for_unauthenticated(host_of(context.peer())) : calls_.slots.for_node();
   if (!slot) {
     answer(Refusal{Errc::exhausted, "too many nodes ask for certificates at once; try again"});
     return answered;

@@ -100,7 +100,7 @@ void greet(const std::string& addr, const Clock& clock, ManagerPath& path) {
   } else if (status.error_code() == grpc::StatusCode::UNIMPLEMENTED) {
     path.answer = Answer::docker_swarm;
   } else {
-    path.answer = steady_clock::now() - began > kStalls ? Answer::stalled : Answer::stranger;
+    path.answer = steady_clock::now() - began > kStalls ? Answer::stalled : Answer::other;
   }
 }
 

@@ -22,7 +22,7 @@ struct ManagerPath {
     silent,
     stalled,       // takes connections, then says nothing
     docker_swarm,  // a manager of dockerd
-    stranger,      // something else
+    other,         // something else
   } answer = Answer::silent;
   std::string host, port;
   std::string address;  // which the name stands for

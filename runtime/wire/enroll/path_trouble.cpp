@@ -70,7 +70,7 @@ PathTrouble no_answer(const ManagerPath& path) {
     case Answer::docker_swarm:
       return {fmt::format("{} is a manager of a Docker Swarm, which Skein cannot join", path.address),
               "take over its services instead: skein migrate --from unix:///var/run/docker.sock"};
-    case Answer::stranger:
+    case Answer::other:
       return {fmt::format("what listens on port {} of {} is not a manager of Skein", path.port, path.address),
               kShowAddress};
     case Answer::manager:

@@ -24,7 +24,7 @@ Network overlay(const std::string& id, const std::string& subnet, const std::str
 
 class AddressBookTest : public testing::Test {
  protected:
-  AddressBookTest() { book.network_is(overlay("net", "10.0.1.0/24", "10.0.1.1")); }
+  AddressBookTest() { book.set_network(overlay("net", "10.0.1.0/24", "10.0.1.1")); }
 
   // "10.0.1.2/24 ..." or the refusal.
   std::string give(const std::string& holder, std::vector<std::string> networks = {"net"}, bool v6 = false) {
@@ -50,14 +50,14 @@ TEST_F(AddressBookTest, StaysInsideTheRangeAndAwayFromAuxiliaryAddresses) {
   Label& aux = *network.mutable_ipam(0)->add_aux_addresses();
   aux.set_key("router");
   aux.set_value("10.0.2.130");
-  book.network_is(network);
+  book.set_network(network);
   EXPECT_EQ(give("a", {"small"}), "10.0.2.128/24");
   EXPECT_EQ(give("b", {"small"}), "10.0.2.131/24");
   EXPECT_EQ(give("c", {"small"}), "no available IPv4 addresses on network name of small: its subnet is full");
 }
 
 TEST_F(AddressBookTest, AFullNetworkTakesNothingOnTheOthers) {
-  book.network_is(overlay("tiny", "10.0.3.0/30", "10.0.3.1"));
+  book.set_network(overlay("tiny", "10.0.3.0/30", "10.0.3.1"));
   EXPECT_EQ(give("a", {"tiny"}), "10.0.3.2/30");
   EXPECT_EQ(give("b", {"net", "tiny"}), "no available IPv4 addresses on network name of tiny: its subnet is full");
   EXPECT_EQ(give("c"), "10.0.1.3/24") << "10.0.1.2 went back, and is given last";
@@ -67,13 +67,13 @@ TEST_F(AddressBookTest, GivesIpv6BesideIpv4WhereTheNetworkHasIt) {
   Network network = overlay("six", "10.0.4.0/24", "10.0.4.1");
   network.add_ipam()->set_subnet("fd00:4::/64");
   network.mutable_ipam(1)->set_gateway("fd00:4::1");
-  book.network_is(network);
+  book.set_network(network);
   EXPECT_EQ(give("a", {"net", "six"}, true), "10.0.1.2/24 10.0.4.2/24 fd00:4::2/64");
   EXPECT_EQ(give("b", {"six"}, false), "10.0.4.3/24") << "a node has no use for IPv6 there";
 }
 
 TEST_F(AddressBookTest, AnAddressRestsUntilAllNodesKnowOrItsLeaseIsOver) {
-  book.network_is(overlay("tiny", "10.0.3.0/30", "10.0.3.1"));
+  book.set_network(overlay("tiny", "10.0.3.0/30", "10.0.3.1"));
   book.holds("a", {{"tiny", "10.0.3.2/30"}}, 5, 0);
   book.holds("a", {}, 6, kSecondNs);
   EXPECT_FALSE(book.settle(5, 2 * kSecondNs)) << "a node knows the log only up to 5";
@@ -89,7 +89,7 @@ TEST_F(AddressBookTest, AnAddressRestsUntilAllNodesKnowOrItsLeaseIsOver) {
 
 TEST_F(AddressBookTest, WhatTheLogNeverShowedGoesBackAndTheRestStays) {
   book.holds("web", {{"net", "10.0.1.9/24"}}, 5, 0);
-  book.network_is(overlay("tiny", "10.0.3.0/30", "10.0.3.1"));
+  book.set_network(overlay("tiny", "10.0.3.0/30", "10.0.3.1"));
   EXPECT_EQ(give("web", {"net", "tiny"}), "10.0.1.9/24 10.0.3.2/30");
   book.put_back("web");
   EXPECT_EQ(give("other", {"tiny"}), "10.0.3.2/30");
@@ -97,8 +97,8 @@ TEST_F(AddressBookTest, WhatTheLogNeverShowedGoesBackAndTheRestStays) {
 }
 
 TEST_F(AddressBookTest, ANewLeaderGoesOnFarBehindWhatItFinds) {
-  book.network_is(overlay("unused", "10.0.5.0/24", "10.0.5.1"));
-  book.network_is(overlay("tiny", "10.0.3.0/29", "10.0.3.1"));
+  book.set_network(overlay("unused", "10.0.5.0/24", "10.0.5.1"));
+  book.set_network(overlay("tiny", "10.0.3.0/29", "10.0.3.1"));
   book.holds("a", {{"net", "10.0.1.40/24"}, {"tiny", "10.0.3.2/29"}}, 5, 0);
   book.leave_gaps();
   EXPECT_EQ(give("b"), "10.0.1.168/24") << "10.0.1.41 may have been let go a moment ago";
@@ -114,7 +114,7 @@ class BookWorld {
 
   void start() {
     book = AddressBook{};
-    book.network_is(overlay("net", "10.0.1.0/28", "10.0.1.1"));
+    book.set_network(overlay("net", "10.0.1.0/28", "10.0.1.1"));
     for (const auto& [holder, addresses] : log) book.holds(holder, addresses, index, now);
   }
   void step() {

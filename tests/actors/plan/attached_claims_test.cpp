@@ -24,8 +24,8 @@ class AttachedClaimsTest : public testing::Test {
       network->mutable_spec()->set_ingress(id == std::string{"ingress"});
       network->mutable_spec()->set_attachable(id == std::string{"back"});
       network->add_ipam()->set_subnet(id == std::string{"back"} ? "10.77.0.0/24" : "10.0.0.0/24");
-      news.network_is(network);
-      book.network_is(*network);
+      news.set_network(network);
+      book.set_network(*network);
     }
     for (const char* id : {"honest", "greedy", "other"}) say(id, {});
     spec.mutable_spec()->set_name("web");
@@ -57,7 +57,7 @@ class AttachedClaimsTest : public testing::Test {
   }
   void run(const Task& task) {
     victim = task;
-    news.task_is(task, spec);
+    news.set_task(task, spec);
   }
   // The log has these containers on the node.
   void say(const std::string& node_id, const std::vector<AttachedContainer>& attached,
@@ -66,7 +66,7 @@ class AttachedClaimsTest : public testing::Test {
     node.set_id(node_id);
     node.mutable_status()->set_state(state);
     for (const AttachedContainer& one : attached) *node.add_attached() = one;
-    news.node_is(node);
+    news.set_node(node);
   }
   // Of a node that is told the whole now.
   NetworkState told_to(const std::string& node_id) {

@@ -53,14 +53,14 @@ TEST(BusyLeader, ANodeThatHasArrivedKeepsNoExtraTime) {
 TEST(BusyLeader, TakesOnlyASteadyDelayForAClockThatIsBehind) {
   NodeWarnings warnings;
   std::int64_t now_ns = 1000 * kSecondNs;
-  const auto hear = [&](std::int64_t late_ms) {
+  const auto on_message = [&](std::int64_t late_ms) {
     now_ns += 5 * kSecondNs;
     wire::FromAgent message;
     message.set_wall_ns(now_ns - late_ms * 1'000'000);
-    return warnings.hear(message, now_ns, now_ns);
+    return warnings.on_message(message, now_ns, now_ns);
   };
-  for (const int late_ms : {5500, 7000, 9800, 9200, 8000}) EXPECT_FALSE(hear(late_ms)) << late_ms;
-  EXPECT_TRUE(hear(8020));
+  for (const int late_ms : {5500, 7000, 9800, 9200, 8000}) EXPECT_FALSE(on_message(late_ms)) << late_ms;
+  EXPECT_TRUE(on_message(8020));
   EXPECT_EQ(warnings.text(), "the clock of this node is 8 s behind the cluster's time");
 }
 

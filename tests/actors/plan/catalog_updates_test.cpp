@@ -20,7 +20,7 @@ class CatalogUpdatesTest : public testing::Test {
     node.mutable_description()->set_hostname(hostname);
     node.mutable_status()->set_state(state);
     node.mutable_status()->set_addr("192.0.2." + std::to_string(created));
-    updates.node_is(node);
+    updates.set_node(node);
   }
   void service(const std::string& id, const std::vector<std::pair<std::string, std::string>>& labels = {}) {
     Service service;
@@ -34,7 +34,7 @@ class CatalogUpdatesTest : public testing::Test {
     PortConfig& port = *service.mutable_endpoint()->add_ports();
     port.set_target_port(80);
     port.set_published_port(8080);
-    updates.service_is(service);
+    updates.set_service(service);
   }
   void task(const std::string& id, const std::string& of, TaskState state, bool checked = false,
             TaskState desired = TASK_RUNNING) {
@@ -51,7 +51,7 @@ class CatalogUpdatesTest : public testing::Test {
     task.mutable_status()->set_state(state);
     TaskNetwork& network = *task.add_networks();
     network.add_addresses("10.0.0.7/24");
-    updates.task_is(task, spec);
+    updates.set_task(task, spec);
   }
   static CatalogReport report(const std::vector<std::string>& ids, bool complete) {
     CatalogReport report;

@@ -57,12 +57,12 @@ class NewsHistory {
     }
   }
   void change_leader() {
-    world_.tell(news_.emplace());
+    world_.notify(news_.emplace());
     for (const auto& [id, node] : world_.nodes) listen(id);
   }
   void change_network(const std::string& id) {
     world_.network(id);
-    news_->network_is(world_.networks[id]);
+    news_->set_network(world_.networks[id]);
   }
   void change_node(const std::string& id) {
     const auto on_it = [&](const auto& task) { return task.second.node_id() == id; };
@@ -79,7 +79,7 @@ class NewsHistory {
     if (rng_.below(4) == 0) world_.nodes[id].mutable_status()->set_state(NodeStatus::DISCONNECTED);
     world_.nodes[id].clear_attached();
     for (const char* container : {"a", "b"}) attach_perhaps(world_.nodes[id], id + container);
-    news_->node_is(world_.nodes[id]);
+    news_->set_node(world_.nodes[id]);
   }
   // docker run --network
   void attach_perhaps(Node& node, const std::string& id) {
@@ -100,7 +100,7 @@ class NewsHistory {
     for (const char* network : {"n1", "n2", "n3"})
       if (rng_.below(2) == 0) on.emplace_back(network);
     world_.service(id, on, rng_.below(3) == 0);
-    news_->service_is(world_.services[id]);
+    news_->set_service(world_.services[id]);
   }
   void change_task(const std::string& id, const std::string& service, const std::string& node) {
     const auto known = world_.tasks.find(id);
@@ -113,7 +113,7 @@ class NewsHistory {
     } else {
       known->second.mutable_status()->set_state(rng_.below(2) == 0 ? TASK_RUNNING : TASK_FAILED);
     }
-    news_->task_is(world_.tasks[id], world_.spec_of(world_.tasks[id]));
+    news_->set_task(world_.tasks[id], world_.spec_of(world_.tasks[id]));
   }
   void listen(const std::string& node) {
     if (!world_.nodes.contains(node)) return;

@@ -42,11 +42,11 @@ TEST_F(NetworkUpdatesTest, ANodeKnowsItsTasksNetworksAndTheIngress) {
 TEST_F(NetworkUpdatesTest, AChangeTouchesOnlyTheNodesItConcerns) {
   world.task("d1", "db", "1", TASK_RUNNING);
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   for (const char* id : {"1", "2", "3"}) news.listen(id);
   news.take();
   world.task("d2", "db", "2", TASK_ASSIGNED);
-  news.task_is(world.tasks["d2"], world.spec_of(world.tasks["d2"]));
+  news.set_task(world.tasks["d2"], world.spec_of(world.tasks["d2"]));
   const auto told = news.take();
   ASSERT_EQ(told.size(), 2U);
   EXPECT_EQ(told[0].node_ids, std::vector<std::string>{"1"});
@@ -61,12 +61,12 @@ TEST_F(NetworkUpdatesTest, AChangeTouchesOnlyTheNodesItConcerns) {
 class HeldJoinsTest : public NetworkUpdatesTest {
  protected:
   HeldJoinsTest() {
-    world.tell(news);
+    world.notify(news);
     news.listen("1");
     news.take();
     news.hold_joins(true);
     world.node("4");
-    news.node_is(world.nodes["4"]);
+    news.set_node(world.nodes["4"]);
     EXPECT_TRUE(news.take().empty());
   }
   NetworkUpdates news;
@@ -82,7 +82,7 @@ TEST_F(HeldJoinsTest, TheNewNodeKnowsAllBeforeItIsAnnounced) {
 
 TEST_F(HeldJoinsTest, ANodeIsAnnouncedWithItsFirstTask) {
   world.task("d4", "db", "4", TASK_ASSIGNED);
-  news.task_is(world.tasks["d4"], world.spec_of(world.tasks["d4"]));
+  news.set_task(world.tasks["d4"], world.spec_of(world.tasks["d4"]));
   EXPECT_EQ(ids(told_to(news, "1").nodes()), "4");
 }
 
@@ -94,14 +94,14 @@ TEST_F(HeldJoinsTest, ARemovalDoesNotWait) {
 TEST_F(NetworkUpdatesTest, NodesThatAreOnTheSameNetworksAreToldTheSameOnce) {
   for (const char* id : {"1", "2"}) world.task("d" + std::string{id}, "db", id, TASK_RUNNING);
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   for (const char* id : {"1", "2", "3"}) news.listen(id);
   const auto whole = news.take();
   ASSERT_EQ(whole.size(), 2U);
   EXPECT_EQ(whole[0].node_ids, (std::vector<std::string>{"1", "2"}));
   EXPECT_EQ(whole[1].node_ids, std::vector<std::string>{"3"});
   world.node("4");
-  news.node_is(world.nodes["4"]);
+  news.set_node(world.nodes["4"]);
   const auto more = news.take();
   ASSERT_EQ(more.size(), 1U) << "this concerns all, whatever their networks";
   EXPECT_EQ(ids(changes_of(more[0]).nodes()), "4");
@@ -110,17 +110,17 @@ TEST_F(NetworkUpdatesTest, NodesThatAreOnTheSameNetworksAreToldTheSameOnce) {
 
 TEST_F(NetworkUpdatesTest, ANodeThatIsDownIsToldTheWholeWhenItIsBack) {
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   news.listen("1");
   news.take();
   world.node("1", true);
-  news.node_is(world.nodes["1"]);
+  news.set_node(world.nodes["1"]);
   world.task("w2", "web", "2", TASK_RUNNING);
-  news.task_is(world.tasks["w2"], world.spec_of(world.tasks["w2"]));
+  news.set_task(world.tasks["w2"], world.spec_of(world.tasks["w2"]));
   news.listen("1");  // its new session is open before the log says that it is back
   EXPECT_TRUE(news.take().empty());
   world.node("1");
-  news.node_is(world.nodes["1"]);
+  news.set_node(world.nodes["1"]);
   const NetworkChanges told = told_to(news, "1");
   EXPECT_TRUE(told.complete());
   EXPECT_EQ(ids(told.tasks()), "w2");
@@ -130,23 +130,23 @@ TEST_F(NetworkUpdatesTest, TheTasksOfANodeThatIsDownAreWithdrawnOnce) {
   world.task("d1", "db", "1", TASK_RUNNING);
   world.task("d2", "db", "2", TASK_RUNNING);
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   news.listen("1");
   news.take();
   world.node("2", true);
-  news.node_is(world.nodes["2"]);
+  news.set_node(world.nodes["2"]);
   const NetworkChanges told = told_to(news, "1");
   ASSERT_EQ(told.tasks_gone_size(), 1);
   EXPECT_EQ(told.tasks_gone(0), "d2");
   world.tasks["d2"].set_desired(TASK_SHUTDOWN);
-  news.task_is(world.tasks["d2"], world.spec_of(world.tasks["d2"]));
+  news.set_task(world.tasks["d2"], world.spec_of(world.tasks["d2"]));
   EXPECT_TRUE(news.take().empty());
 }
 
 TEST_F(NetworkUpdatesTest, WhoWasOnARemovedNetworkHearsOfIt) {
   world.task("d1", "db", "1", TASK_RUNNING);
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   for (const char* id : {"1", "2"}) news.listen(id);
   news.take();
   news.task_gone("d1");
@@ -160,7 +160,7 @@ TEST_F(NetworkUpdatesTest, WhoWasOnARemovedNetworkHearsOfIt) {
   EXPECT_EQ(changes_of(back[0]).tasks_gone(0), "d1");
   news.network_gone("ingress");
   world.network("ingress");
-  news.network_is(world.networks["ingress"]);
+  news.set_network(world.networks["ingress"]);
   news.network_gone("ingress");
   const auto ingress = news.take();
   ASSERT_EQ(ingress.size(), 1U);
@@ -192,13 +192,13 @@ TEST_F(NetworkUpdatesTest, ACanaryWithoutAShareServesNobody) {
   for (const char* id : {"w1", "w2"}) world.task(id, "web", "1", TASK_RUNNING);
   world.tasks["w2"].set_spec_version(2);
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   news.listen("3");
   const NetworkChanges first = told_to(news, "3");
   EXPECT_TRUE(first.tasks(0).serving());
   EXPECT_FALSE(first.tasks(1).serving());
   canary.set_percent(10);
-  news.service_is(world.services["web"]);
+  news.set_service(world.services["web"]);
   const NetworkChanges second = told_to(news, "3");
   ASSERT_EQ(ids(second.tasks()), "w2");
   EXPECT_TRUE(second.tasks(0).serving());
@@ -211,7 +211,7 @@ TEST_F(NetworkUpdatesTest, KeysAreToldToThoseWhoNeedThem) {
   world.task("d1", "db", "1", TASK_RUNNING);
   world.task("w2", "web", "2", TASK_RUNNING);
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   NetworkKey key;
   key.set_number(1);
   news.keys_are({key});
@@ -230,7 +230,7 @@ TEST_F(NetworkUpdatesTest, KeysAreToldToThoseWhoNeedThem) {
 TEST_F(NetworkUpdatesTest, ALargeStateComesInPartsThatMakeTheWhole) {
   for (int i = 0; i < 100; ++i) world.task("t" + std::to_string(i), "web", "1", TASK_RUNNING);
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   news.listen("1");
   NetworkState state;
   const std::vector<NetworkChanges> parts = parts_of(news.take(1000).at(0));
@@ -280,13 +280,13 @@ TEST_F(NetworkUpdatesTest, OtherAliasesOfAContainerDoNotRepeatItsNetwork) {
   tool.mutable_networks(0)->add_addresses("10.0.1.9/24");
   world.task("d1", "db", "1", TASK_RUNNING);
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   news.listen("2");
   NetworkState state;
   take_changes(state, told_to(news, "2"));
 
   tool.mutable_networks(0)->add_aliases("store");
-  news.node_is(world.nodes["2"]);
+  news.set_node(world.nodes["2"]);
   const NetworkChanges changes = told_to(news, "2");
   EXPECT_EQ(ids(changes.tasks()), "c1");
   take_changes(state, changes);
@@ -301,7 +301,7 @@ TEST_F(NetworkUpdatesTest, ANewLeaderSendsOnlyTheTasksOfNetworksThatHaveChanged)
   HeldDigests held;
   const auto from_new_leader = [&] {
     NetworkUpdates news;
-    world.tell(news);
+    world.notify(news);
     news.listen("1", held.offer());
     NetworkChanges changes = told_to(news, "1");
     EXPECT_TRUE(held.follow(changes));

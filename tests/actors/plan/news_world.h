@@ -73,11 +73,11 @@ struct NewsWorld {
   }
 
   // What a new leader would make of it.
-  void tell(NetworkUpdates& news) const {
-    for (const auto& [id, network] : networks) news.network_is(network);
-    for (const auto& [id, node] : nodes) news.node_is(node);
-    for (const auto& [id, service] : services) news.service_is(service);
-    for (const auto& [id, task] : tasks) news.task_is(task, spec_of(task));
+  void notify(NetworkUpdates& news) const {
+    for (const auto& [id, network] : networks) news.set_network(network);
+    for (const auto& [id, node] : nodes) news.set_node(node);
+    for (const auto& [id, service] : services) news.set_service(service);
+    for (const auto& [id, task] : tasks) news.set_task(task, spec_of(task));
   }
 };
 
@@ -107,7 +107,7 @@ inline NetworkChanges told_to(NetworkUpdates& news, const std::string& node) {
 
 inline NetworkState whole(const NewsWorld& world, const std::string& node) {
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   news.listen(node);
   NetworkState state;
   take_changes(state, told_to(news, node));

@@ -13,8 +13,8 @@ class NodeSubscribersTest : public testing::Test {
   NodeSubscribersTest() {
     for (int number = 0; number < 100; ++number) {
       const std::string text = std::to_string(number);
-      audience.service_is(replicated("s" + text), false);
-      audience.task_is(task_on("t" + text, "s" + text, "n" + text), false);
+      audience.set_service(replicated("s" + text), false);
+      audience.set_task(task_on("t" + text, "s" + text, "n" + text), false);
     }
   }
   static Service replicated(const std::string& id) {
@@ -36,12 +36,12 @@ class NodeSubscribersTest : public testing::Test {
 
 TEST_F(NodeSubscribersTest, AServiceHearsOfANodeUntilItsLastTaskThereIsRemoved) {
   EXPECT_EQ(audience.node_changed("new"), Ids{});
-  audience.task_is(task_on("t7", "s7", "n7"), false);
-  audience.task_is(task_on("second", "s7", "n7"), false);
+  audience.set_task(task_on("t7", "s7", "n7"), false);
+  audience.set_task(task_on("second", "s7", "n7"), false);
   EXPECT_EQ(audience.node_changed("n7"), Ids{"s7"});
-  audience.task_is(task_on("t7", "s7", "n7"), true);
+  audience.set_task(task_on("t7", "s7", "n7"), true);
   EXPECT_EQ(audience.node_changed("n7"), Ids{"s7"});
-  audience.task_is(task_on("second", "s7", "n7"), true);
+  audience.set_task(task_on("second", "s7", "n7"), true);
   EXPECT_EQ(audience.node_changed("n7"), Ids{});
 }
 
@@ -51,16 +51,16 @@ TEST_F(NodeSubscribersTest, GlobalAndRebalancedServicesHearOfAllNodes) {
   Label& label = *rebalanced.mutable_spec()->add_labels();
   label.set_key("skein.rebalance");
   label.set_value("true");
-  audience.service_is(global, false);
-  audience.service_is(rebalanced, false);
+  audience.set_service(global, false);
+  audience.set_service(rebalanced, false);
   EXPECT_EQ(audience.node_changed("new"), (Ids{"s1", "global"}));
-  audience.service_is(global, true);
-  audience.service_is(replicated("s1"), false);
+  audience.set_service(global, true);
+  audience.set_service(replicated("s1"), false);
   EXPECT_EQ(audience.node_changed("new"), Ids{});
 }
 
 TEST_F(NodeSubscribersTest, ARemovedServiceHearsNothing) {
-  audience.service_is(replicated("s7"), true);
+  audience.set_service(replicated("s7"), true);
   EXPECT_EQ(audience.node_changed("n7"), Ids{});
   EXPECT_FALSE(audience.catch_up("s7"));
 }

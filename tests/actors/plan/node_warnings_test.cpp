@@ -18,12 +18,12 @@ class NodeWarningsTest : public testing::Test {
     wire::FromAgent message;
     message.mutable_hello()->set_instance(instance);
     message.mutable_hello()->set_addr(addr);
-    return warnings.hear(message, cluster_ns(second), second * kSecondNs);
+    return warnings.on_message(message, cluster_ns(second), second * kSecondNs);
   }
   bool heartbeat(std::int64_t ahead_s, std::int64_t second) {
     wire::FromAgent message;
     message.set_wall_ns(cluster_ns(second + ahead_s));
-    return warnings.hear(message, cluster_ns(second), second * kSecondNs);
+    return warnings.on_message(message, cluster_ns(second), second * kSecondNs);
   }
 
   NodeWarnings warnings;

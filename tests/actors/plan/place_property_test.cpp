@@ -155,7 +155,7 @@ class RandomPlacement : public testing::TestWithParam<std::uint64_t> {
       }
       obvious_.held.erase(at);
     }
-    placer_.task_is(task, spec);
+    placer_.set_task(task, spec);
   }
   std::vector<WaitingTask> random_batch() {
     std::vector<WaitingTask> batch;

@@ -56,7 +56,7 @@ class PlacePublisherTest : public testing::Test {
     task->mutable_status()->set_state(TASK_RUNNING);
     facts_.users["data"]["task"] = {std::move(task), nullptr};
   }
-  void hear(const std::string& node, std::uint64_t digest, const std::vector<std::string>& copies = {}) {
+  void on_report(const std::string& node, std::uint64_t digest, const std::vector<std::string>& copies = {}) {
     VolumeHoldings holdings;
     holdings.set_digest(digest);
     for (const std::string& name : copies) {
@@ -93,13 +93,13 @@ class PlacePublisherTest : public testing::Test {
 };
 
 TEST_F(PlacePublisherTest, ANodeGetsAllPlacesOnlyIfItHasOthersAndThenTheChanges) {
-  hear("a", 0);
+  on_report("a", 0);
   EXPECT_THAT(sent(), IsEmpty());
   set_homes({"data", "logs"});
   EXPECT_THAT(sent(), ElementsAre("a: data logs"));
-  hear("b", digest_);
+  on_report("b", digest_);
   EXPECT_THAT(sent(), IsEmpty());
-  hear("b", 0);
+  on_report("b", 0);
   EXPECT_THAT(sent(), ElementsAre("b: all data logs"));
   set_homes({"cache", "data"});
   EXPECT_THAT(sent(), ElementsAre("a b: cache -logs"));
@@ -109,7 +109,7 @@ TEST_F(PlacePublisherTest, ANodeGetsAllPlacesOnlyIfItHasOthersAndThenTheChanges)
 }
 
 TEST_F(PlacePublisherTest, AVolumeIsNeededWhileAnySlotOfItsServiceWouldMountIt) {
-  hear("a", 0);
+  on_report("a", 0);
   set_homes({"data", "data-12", "data-x"});
   sent();
   set_service("data", 0);
@@ -124,7 +124,7 @@ TEST_F(PlacePublisherTest, AVolumeIsNeededWhileAnySlotOfItsServiceWouldMountIt) 
 
 TEST_F(PlacePublisherTest, AnOldCopyExpiresOnlyWhileItsDataIsInUseElsewhere) {
   set_homes({"data"});
-  hear("b", 0, {"data.before-move", "data.moved-away", "data.moved-away-2", "gone.moved-away", "data"});
+  on_report("b", 0, {"data.before-move", "data.moved-away", "data.moved-away-2", "gone.moved-away", "data"});
   EXPECT_EQ(publisher_.old_copies().size(), 4U);
   EXPECT_THAT(expired(), IsEmpty()) << "no task shows that the data is there";
   run_task();
@@ -153,7 +153,7 @@ TEST_F(PlacePublisherTest, OnlyTheNewestCopyOnANodeIsKeptForTheWholeTime) {
 }
 
 TEST_F(PlacePublisherTest, TheCopyFromBeforeAnAdoptionStaysIfTheVolumeWasCreatedAgain) {
-  hear("a", 0, {"data.before-skein"});
+  on_report("a", 0, {"data.before-skein"});
   run_task();
   for (const std::int64_t created_ns : {50, 150}) {
     auto volume = std::make_shared<ClusterVolume>();

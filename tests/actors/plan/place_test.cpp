@@ -67,13 +67,13 @@ class PlaceTest : public testing::Test {
     Task t = task(service, version);
     t.set_node_id(node_id);
     t.mutable_status()->set_state(TASK_RUNNING);
-    placer_.task_is(t, spec_ptr(service, version));
+    placer_.set_task(t, spec_ptr(service, version));
     return t;
   }
   void fails(Task& t, WallTime at) {
     t.mutable_status()->set_state(TASK_FAILED);
     t.set_updated_at_ns(at.ns);
-    placer_.task_is(t, spec_ptr(t.service_id(), t.spec_version()));
+    placer_.set_task(t, spec_ptr(t.service_id(), t.spec_version()));
   }
 
   Placer placer_;
@@ -170,7 +170,7 @@ TEST_F(PlaceTest, AReplacedTaskCountsUnlessItsSuccessorHasANode) {
   placer_.task_gone(first);
   EXPECT_EQ(placer_.active_tasks("n1"), 1U) << "the second successor";
   old.set_desired(TASK_SHUTDOWN);
-  placer_.task_is(old, spec_ptr("web"));
+  placer_.set_task(old, spec_ptr("web"));
   EXPECT_EQ(placer_.active_tasks("n1"), 1U) << "the second successor";
   placer_.task_gone(second);
   EXPECT_EQ(placer_.active_tasks("n1"), 0U);
@@ -183,7 +183,7 @@ TEST_F(PlaceTest, ANewLeaderMayLearnOfTheSuccessorFirst) {
   next.set_node_id("n2");
   next.mutable_status()->set_state(TASK_READY);
   next.set_replaces("task2");
-  placer_.task_is(next, spec_ptr("web"));
+  placer_.set_task(next, spec_ptr("web"));
   ASSERT_EQ(running("web", "n1").id(), "task2");
   EXPECT_EQ(place("web", 2), "n1 n1");
 }
@@ -246,10 +246,10 @@ TEST_F(PlaceTest, EndedTasksGiveTheirReservationsBack) {
   Task t = running("web", "n1");
   EXPECT_EQ(place("web"), "[no suitable node (insufficient resources on 1 node)]");
   t.set_desired(TASK_SHUTDOWN);  // asked to stop is not stopped
-  placer_.task_is(t, spec_ptr("web"));
+  placer_.set_task(t, spec_ptr("web"));
   EXPECT_EQ(place("web"), "[no suitable node (insufficient resources on 1 node)]");
   t.mutable_status()->set_state(TASK_SHUTDOWN);
-  placer_.task_is(t, spec_ptr("web"));
+  placer_.set_task(t, spec_ptr("web"));
   EXPECT_EQ(place("web"), "n1");
 }
 
@@ -451,11 +451,11 @@ TEST_F(PlaceTest, ClaimsLastUntilTheTaskIsSeenAssignedOrWithdrawn) {
   Task t = task("web");
   EXPECT_EQ(place({waiting(t)}), "n1");
   EXPECT_EQ(place({waiting(t)}), "") << "under way: passed over";
-  placer_.task_is(t, spec_ptr("web"));  // still pending in the log
+  placer_.set_task(t, spec_ptr("web"));  // still pending in the log
   EXPECT_EQ(place("web"), "[no suitable node (insufficient resources on 1 node)]");
   t.set_node_id("n1");
   t.mutable_status()->set_state(TASK_ASSIGNED);
-  placer_.task_is(t, spec_ptr("web"));
+  placer_.set_task(t, spec_ptr("web"));
   placer_.withdraw(t.id());  // too late: it is assigned
   EXPECT_EQ(place("web"), "[no suitable node (insufficient resources on 1 node)]");
   placer_.task_gone(t.id());
@@ -468,7 +468,7 @@ TEST_F(PlaceTest, AClaimEndsWithItsTask) {
   Task t = task("web");
   EXPECT_EQ(place({waiting(t)}), "n1");
   t.mutable_status()->set_state(TASK_SHUTDOWN);
-  placer_.task_is(t, spec_ptr("web"));
+  placer_.set_task(t, spec_ptr("web"));
   EXPECT_EQ(place("web"), "n1");
 }
 

@@ -144,7 +144,7 @@ class RoleRun {
     news.set_removed(world.chance(2));
     world.is_removed = world.is_removed || news.removed();
     world.has_tasks = true;
-    input([&](plan::RoleMachine& machine) { machine.hear(news); });
+    input([&](plan::RoleMachine& machine) { machine.on_news(news); });
   }
 
   bool is_retiring() const {
@@ -175,7 +175,7 @@ class RoleRun {
     if (what == 11) world.address = "10.0.0." + std::to_string(world.rng.below(4));
     if (what == 12) world.failure_percent = world.rng.below(3) * 10;
     if (what == 13 && world.process.watches)
-      input([](plan::RoleMachine& machine) { machine.hear_former_managers({"10.0.0.9:2377"}); });
+      input([](plan::RoleMachine& machine) { machine.on_former_managers({"10.0.0.9:2377"}); });
     if (what > 13) input([](plan::RoleMachine& machine) { machine.retry(); });
   }
 

@@ -68,7 +68,7 @@ TEST(RoundBytesTest, PartsHaveTheChosenPiecesWholeAndInOrder) {
 TEST(RoundBytesTest, NodesShareTheBytesOfANetworkAndKeepFewOfOthers) {
   const NewsWorld world = nodes_with_one_common_network();
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   for (const auto& [id, node] : world.nodes) news.listen(id);
   const std::vector<NetworkTelling> round = news.take();
   ASSERT_EQ(round.size(), 20U);
@@ -85,13 +85,13 @@ TEST(RoundBytesTest, NodesShareTheBytesOfANetworkAndKeepFewOfOthers) {
 TEST(RoundBytesTest, TasksThatEndAndBeginOnANetworkAreOneRange) {
   NewsWorld world = nodes_with_one_common_network();
   NetworkUpdates news;
-  world.tell(news);
+  world.notify(news);
   for (const auto& [id, node] : world.nodes) news.listen(id);
   news.take();
   for (int task = 0; task < 10; ++task) {
     const std::string old = "common-1-" + std::to_string(task);
     world.task(old + "-next", "common", "2", TASK_RUNNING);
-    news.task_is(world.tasks.at(old + "-next"), world.spec_of(world.tasks.at(old)));
+    news.set_task(world.tasks.at(old + "-next"), world.spec_of(world.tasks.at(old)));
     if (task > 0) news.task_gone(old);
   }
   const std::vector<NetworkTelling> round = news.take();

@@ -19,17 +19,17 @@ namespace skein::plan {
 namespace {
 
 std::multiset<std::string> lines_of_plan(const ReconcilePlan& plan) {
-  const auto why = [](const Grounds& it) {
+  const auto why = [](const DecisionCause& it) {
     return fmt::format("{} {} {}", static_cast<int>(it.kind), it.object, it.index);
   };
   std::multiset<std::string> lines{fmt::format("progress {} due {} again {} calm {}", plan.progress.has_value(),
                                                plan.job_due_at_ns, plan.look_again_at_ns, plan.calm)};
   for (const NewTask& task : plan.new_tasks)
     lines.insert(fmt::format("new {} {} {} {} {} {}", task.key.slot, task.key.node, TaskState_Name(task.desired),
-                             task.start_not_before_ns, task.replaces, why(task.grounds)));
+                             task.start_not_before_ns, task.replaces, why(task.cause)));
   for (const DesiredChange& change : plan.desired_changes)
     lines.insert(
-        fmt::format("{} {} {} {}", change.task_id, TaskState_Name(change.desired), change.why, why(change.grounds)));
+        fmt::format("{} {} {} {}", change.task_id, TaskState_Name(change.desired), change.why, why(change.cause)));
   return lines;
 }
 

@@ -257,8 +257,8 @@ std::string RevertSwarm::name_image(const std::string& name, char digit) {
 // ---- reverts -------------------------------------------------------------------------------------------------------
 
 Result<PreparedRevert> RevertSwarm::prepare(const RevertRequest& request) {
-  const auto locate = [this](const std::vector<std::string>& images) -> Result<ImagePlaces> {
-    ImagePlaces places;
+  const auto locate = [this](const std::vector<std::string>& images) -> Result<ImageLocations> {
+    ImageLocations places;
     for (const std::string& image : images)
       if (const auto& ids = leader().executor.image_ids; !missing_images.contains(image))
         places.of[image].push_back({leader().id(), ids.contains(image) ? ids.at(image) : image});

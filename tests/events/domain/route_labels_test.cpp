@@ -38,7 +38,7 @@ TEST(RouteLabels, ValuesGetACanonicalForm) {
                                             {"sticky", "True"},
                                             {"admin.host", "c.test"},
                                             {"admin.port", "81"}});
-  EXPECT_THAT(places_of(spec),
+  EXPECT_THAT(host_paths_of(spec),
               ElementsAre("shop.example.com/api", "shop.example.com", "*.b.test/api", "*.b.test", "c.test"));
   const RouteSpec first = routes_of(spec).at(0);
   EXPECT_THAT(first.allowed(), ElementsAre("10.0.0.0/8", "2001:db8::1/128", "192.0.2.1/32"));

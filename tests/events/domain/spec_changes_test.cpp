@@ -201,7 +201,7 @@ TEST(SpecChanges, ContentsAndCredentialsAreNeverShown) {
 
 TEST(SpecChanges, AChangeOfAHiddenValueIsShownWithoutTheValue) {
   const CompareOptions reader{{}, [](Message& spec) {
-                                visit_values(dynamic_cast<ServiceSpec&>(spec), [](const ValuePlace& place) {
+                                visit_values(dynamic_cast<ServiceSpec&>(spec), [](const ValueLocation& place) {
                                   place.text.replace(place.from, std::string::npos, "hidden");
                                 });
                               }};

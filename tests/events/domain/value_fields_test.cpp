@@ -73,7 +73,7 @@ ServiceSpec planted_spec() {
 }
 
 void blank_values(Message& message) {
-  visit_values(message, [](const ValuePlace& place) { place.text.resize(place.from); });
+  visit_values(message, [](const ValueLocation& place) { place.text.resize(place.from); });
 }
 
 // As names of fields.
@@ -120,7 +120,7 @@ TEST(ValueFieldsTest, OnlyWhatIsListedAsHarmlessStaysOfEventsStatesAndAnswers) {
 TEST(ValueFieldsTest, TheValuesOfASpecAreThoseThatRecordsWereWrittenWith) {
   ServiceSpec spec = planted_spec();
   std::string places;
-  visit_values(spec, [&places](const ValuePlace& place) { places += place.text.substr(sizeof "<skein"); });
+  visit_values(spec, [&places](const ValueLocation& place) { places += place.text.substr(sizeof "<skein"); });
   EXPECT_EQ(places,
             "ServiceSpec.labels>ContainerSpec.labels>ContainerSpec.command>ContainerSpec.args>ContainerSpec.env>"
             "ContainerSpec.user>Mount.volume_labels>Mount.volume_options>HealthConfig.test>ContainerSpec.sysctls>"

@@ -112,7 +112,7 @@ class LogArchiveFolder : public testing::Test {
   std::vector<std::string> paths() const { return *log_archive_paths(scratch_.path("cluster1")); }
 
   const ScratchDirectory scratch_;
-  LogArchivePlace place_{scratch_.path(), "cluster1", "node1"};
+  LogArchiveLocation place_{scratch_.path(), "cluster1", "node1"};
   const std::vector<RecordPtr> records_ = RecordMaker{}.make_many(6 * kFileRecords);
   MemoryLog log_;
 };

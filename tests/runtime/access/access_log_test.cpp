@@ -79,7 +79,7 @@ TEST(AccessLogTest, ReadsRefusalsAndStrangersLeaveTheBudgetOfChanges) {
   for (int i = 0; i < 2 * AccessLog::kBurst; ++i) {
     log.note(kBob, access_called("read"), AccessKind::read);
     log.note(kBob, refused);
-    log.note_stranger("2001:db8::" + std::to_string(i), refused);
+    log.note_unauthenticated("2001:db8::" + std::to_string(i), refused);
   }
   log.note(kAlice, access_called("container exec"));
   for (std::size_t count = 1;; ++count) {

@@ -74,7 +74,7 @@ TEST(ContainerNotices, TellOfMemoryAndHealth) {
 
 TEST(NodeNotices, KeepTheNewestAndEachReadersPlace) {
   NodeNotices notices;
-  NodeNotices::Place place = notices.end();
+  NodeNotices::Cursor place = notices.end();
   for (std::size_t i = 0; i < NodeNotices::kKept + 2; ++i)
     notices.notify({"container", std::to_string(i), "c", {}, false, static_cast<std::int64_t>(i)});
   const std::vector<Notice> kept = notices.next(place, kNoWait);

@@ -251,7 +251,7 @@ Event task_of(const std::string& id, const std::string& service, std::uint64_t v
   return event;
 }
 
-Event task_is(const std::string& id, TaskState state) {
+Event task_event(const std::string& id, TaskState state) {
   Event event = event_about(id);
   event.mutable_task_observed()->mutable_status()->set_state(state);
   return event;
@@ -267,8 +267,8 @@ nlohmann::json counts_with(ServiceSpec spec, TaskState up, TaskState state) {
   const std::uint64_t version = world.gateway->append(born);
   world.gateway->append(task_of("task1", "globalservice", version, kNode1, up));
   world.gateway->append(task_of("task2", "globalservice", version, kNode4, up));
-  world.gateway->append(task_is("task1", state));
-  world.gateway->append(task_is("task2", TASK_RUNNING));
+  world.gateway->append(task_event("task1", state));
+  world.gateway->append(task_event("task2", TASK_RUNNING));
   for (const auto& service : world.ask("GET", "/services?status=true").json())
     if (service.at("/Spec/Name"_json_pointer) == "each") return service.at("ServiceStatus");
   return {};

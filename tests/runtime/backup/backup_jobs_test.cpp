@@ -15,7 +15,7 @@ namespace {
 
 TEST(BackupJobs, ADrillWritesNoBackup) {
   const Gate gate;
-  BackupSite site;
+  BackupContext site;
   site.is_drill = true;
   for (const auto kind : {BackupOrder::BEGIN, BackupOrder::VOLUME, BackupOrder::CLUSTER}) {
     BackupOrder order;

@@ -41,7 +41,7 @@ class CatalogTest : public testing::Test {
   CatalogTest() {
     const Result<int> listening = listen_loopback("127.0.0.1", 0);
     port = *port_of(*listening);
-    catalog.node_is("n1");
+    catalog.set_node("n1");
     catalog.take(std::make_shared<const CatalogChanges>(made_up_catalog()));
     catalog.serve_http(*listening);
   }
@@ -49,7 +49,7 @@ class CatalogTest : public testing::Test {
     const std::string request = "GET " + target + " HTTP/1.1\r\nHost: x\r\n\r\n";
     ASSERT_EQ(::send(socket.get(), request.data(), request.size(), 0), static_cast<ssize_t>(request.size()));
   }
-  void tell(std::uint64_t index, const std::string& id, const std::string& service) {
+  void notify(std::uint64_t index, const std::string& id, const std::string& service) {
     auto changes = std::make_shared<CatalogChanges>();
     changes->set_index(index);
     add_container(*changes, id, "n1", {{service}});
@@ -81,12 +81,12 @@ TEST_F(CatalogTest, AWaitingReaderIsWokenByItsServiceOnly) {
   const UniqueFd db = connect_by_tcp(port);
   ask(web, "/v1/health/service/web?index=100&wait=60s");
   ask(db, "/v1/health/service/db?index=100&wait=60s");
-  tell(200, "web9", "web");
+  notify(200, "web9", "web");
   const std::string woken = read_answer(web);
   EXPECT_TRUE(has(woken, "X-Consul-Index: 200\r\n")) << woken;
   EXPECT_TRUE(has(woken, "alpha:web9.1:80"));
   EXPECT_EQ(read_answer(db, 100), "");
-  tell(300, "db9", "db");
+  notify(300, "db9", "db");
   EXPECT_TRUE(has(read_answer(db), "X-Consul-Index: 300\r\n"));
 }
 
@@ -96,7 +96,7 @@ TEST_F(CatalogTest, AnOldIndexIsAnsweredAtOnceAndATimeThatPassesWithTheSame) {
   EXPECT_TRUE(has(read_answer(socket), "X-Consul-Index: 100\r\n"));
   ask(socket, "/v1/catalog/service/web?index=100&wait=10ms");
   EXPECT_TRUE(has(read_answer(socket), "X-Consul-Index: 100\r\n"));
-  tell(200, "db9", "db");
+  notify(200, "db9", "db");
   ask(socket, "/v1/health/service/db?index=100&wait=60s");
   EXPECT_TRUE(has(read_answer(socket), "X-Consul-Index: 200\r\n"));
   ask(socket, "/v1/catalog/service/web?index=150&wait=10ms");  // of another node, where it came to this
@@ -113,7 +113,7 @@ TEST_F(CatalogTest, TheContentHashOfAnAgentWaitsLikewise) {
   const std::string hash = first.substr(at, first.find('\r', at) - at);
   ask(socket, "/v1/agent/services?wait=60s&hash=" + hash);
   EXPECT_EQ(read_answer(socket, 50), "");
-  tell(200, "db9", "db");
+  notify(200, "db9", "db");
   EXPECT_TRUE(has(read_answer(socket), "alpha:db9.1:80"));
 }
 
@@ -122,7 +122,7 @@ TEST_F(CatalogTest, InAnotherClusterIndexesBeginAgainAndWhoWaitsHearsOfIt) {
   ask(socket, "/v1/health/service/db?index=100&wait=60s");
   CatalogChanges other = made_up_catalog();
   other.set_index(7);
-  catalog.node_is("n2");
+  catalog.set_node("n2");
   catalog.take(std::make_shared<const CatalogChanges>(other));
   EXPECT_TRUE(has(read_answer(socket), "X-Consul-Index: 7\r\n"));
 }
@@ -145,7 +145,7 @@ TEST_F(CatalogTest, ClientsThatLeaveAndRequestsInPiecesAreNoTrouble) {
     ::usleep(2'000);
   }
   EXPECT_TRUE(has(read_answer(socket), "HTTP/1.1 403 "));
-  tell(200, "web9", "web");
+  notify(200, "web9", "web");
   ask(socket, "/v1/health/service/web?index=100&wait=60s");
   EXPECT_TRUE(has(read_answer(socket), "X-Consul-Index: 200\r\n"));
   const UniqueFd odd = connect_by_tcp(port);

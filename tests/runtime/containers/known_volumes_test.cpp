@@ -20,7 +20,7 @@ class KnownVolumesTest : public ExecutorTest {
     volumes_->known().set_node(id);
   }
   // `service` is empty for a volume of the driver `skein`.
-  void tell(const std::string& node, std::uint64_t index, const std::string& service = "db", bool is_needed = true) {
+  void notify(const std::string& node, std::uint64_t index, const std::string& service = "db", bool is_needed = true) {
     VolumePlaces told;
     told.set_complete(true);
     told.set_digest(++digests_);
@@ -48,9 +48,9 @@ class KnownVolumesTest : public ExecutorTest {
 
 TEST_F(KnownVolumesTest, ANameThatIsElsewhereIsRefusedAlsoAfterARestartUntilItIsCreated) {
   start_node();
-  tell("other", 5, "");
+  notify("other", 5, "");
   EXPECT_THAT(error_of_run(), HasSubstr("volume data is on node other"));
-  tell("other", 5);
+  notify("other", 5);
   start_node();
   EXPECT_EQ(error_of_run(),
             "volume data is on other; to use an empty one on this node, type here: docker volume create data");
@@ -60,7 +60,7 @@ TEST_F(KnownVolumesTest, ANameThatIsElsewhereIsRefusedAlsoAfterARestartUntilItIs
 
 TEST_F(KnownVolumesTest, PlacesCountOnlyInTheirSwarm) {
   start_node();
-  tell("other", 5);
+  notify("other", 5);
   volumes_->known().set_member_file(root_ / "missing");
   EXPECT_EQ(error_of_run(), "");
   start_node("rejoined");
@@ -69,7 +69,7 @@ TEST_F(KnownVolumesTest, PlacesCountOnlyInTheirSwarm) {
 
 TEST_F(KnownVolumesTest, ChangesOfOtherPlacesAreIgnored) {
   start_node();
-  tell("other", 5);
+  notify("other", 5);
   VolumePlaces changes;
   changes.set_base_digest(digests_ + 1);
   changes.set_digest(99);
@@ -85,9 +85,9 @@ TEST_F(KnownVolumesTest, ChangesOfOtherPlacesAreIgnored) {
 TEST_F(KnownVolumesTest, AnOwnedVolumeIsNeverPrunedAndRemovedOnlyWithoutItsService) {
   start_node();
   create();
-  tell("me", 5);
+  notify("me", 5);
   EXPECT_THAT(error_of(volumes_->remove("data", true)), HasSubstr("skein volume release --service db data"));
-  tell("me", 5, "db", false);
+  notify("me", 5, "db", false);
   EXPECT_FALSE(volumes_->prune("data"));
   EXPECT_EQ(error_of(volumes_->remove("data")), "");
 }
@@ -96,7 +96,7 @@ TEST_F(KnownVolumesTest, AVolumeIsOwnedUnderTheNameThatTheLogHasForIt) {
   start_node();
   create("expanded");
   volumes_->set_home_name("expanded", "data");
-  tell("me", 5);
+  notify("me", 5);
   EXPECT_FALSE(volumes_->prune("expanded"));
   EXPECT_FALSE(volumes_->remove("expanded"));
 }
@@ -104,9 +104,9 @@ TEST_F(KnownVolumesTest, AVolumeIsOwnedUnderTheNameThatTheLogHasForIt) {
 TEST_F(KnownVolumesTest, ARestoredLogDoesNotLeadBackToOlderData) {
   start_node();
   create();
-  tell("me", 5);
-  tell("other", 9);
-  tell("me", 5);
+  notify("me", 5);
+  notify("other", 9);
+  notify("me", 5);
   start_node();
   EXPECT_THAT(error_of(volumes_->check_home({"data", "me", 5})), HasSubstr("has newer data on other"));
   EXPECT_EQ(error_of(volumes_->check_home({"data", "me", 10})), "");
@@ -117,10 +117,10 @@ TEST_F(KnownVolumesTest, ARestoredLogDoesNotLeadBackToOlderData) {
 TEST_F(KnownVolumesTest, NoPruneTakesDataThatIsNewerThanARestoredLog) {
   start_node();
   create();
-  tell("me", 9);
-  tell("other", 5);
+  notify("me", 9);
+  notify("other", 5);
   EXPECT_FALSE(volumes_->prune("data"));
-  tell("other", 10);
+  notify("other", 10);
   EXPECT_TRUE(volumes_->prune("data"));
 }
 

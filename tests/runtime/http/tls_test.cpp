@@ -1,4 +1,5 @@
-// The server over TLS, as seen by OpenSSL's client: much at once in both directions, halves that end, and strangers.
+// The server over TLS, as seen by OpenSSL's client: much at once in both directions, halves that end, and
+// unauthenticated clients.
 #include <gtest/gtest.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>

@@ -1,12 +1,12 @@
 // The day of samples that a node keeps, and the files that it reads them from.
-#include "runtime/node/figures/usage_history.h"
+#include "runtime/node/usage/usage_history.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
 #include "events/domain/usage_steps.h"
-#include "runtime/node/figures/usage_metrics.h"
+#include "runtime/node/usage/usage_metrics.h"
 
 namespace skein {
 namespace {

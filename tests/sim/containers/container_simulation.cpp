@@ -61,7 +61,7 @@ void ContainerSimulation::start_daemon() {
 // A step in progress has had its effect or not.
 void ContainerSimulation::stop_daemon() {
   ++life_;
-  actors_.tell(actor_, CloseContainers{});
+  actors_.notify(actor_, CloseContainers{});
   actors_.end(actor_);
   open_.clear();
   const auto keys = std::ranges::to<std::vector>(machine_.containers | std::views::keys);

@@ -52,11 +52,11 @@ void WholeSwarm::rest_until(const char* otherwise, const std::function<std::stri
   for (const std::uint64_t end = now_ms_ + kSettles_ms; !broken_ && !last.empty(); last = why()) {
     if (now_ms_ > end) return break_down(fmt::format("{}: {}", otherwise, last));
     for (const auto& host : swarm_.hosts()) {  // a write that was to fail may still come
-      host->go_on();
+      host->resume();
       host->set_speed(100);
       host->executor.refuse_prepare.clear();
       if (!host->up() && host->life() > 0) host->start(TestHost::Start::joins);
-      if (host->manages()) host->disk->go_on();
+      if (host->manages()) host->disk->resume();
     }
     pass(500);
   }

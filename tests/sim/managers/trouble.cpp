@@ -120,8 +120,8 @@ void WholeSwarm::end(TestHost& host) {
 // As a daemon does: it ends, and somebody starts it again.
 void WholeSwarm::end_who_gave_up() {
   for (const auto& host : swarm_.hosts()) {
-    if (host->stopped() && chance(20)) host->go_on();
-    if (host->manages() && chance(5)) host->disk->go_on();
+    if (host->stopped() && chance(20)) host->resume();
+    if (host->manages() && chance(5)) host->disk->resume();
     if (host->given_up.empty()) continue;
     if (!host->log->stopped())
       break_down(fmt::format("{} gave up without a reason: {}", host->id(), host->given_up.front().text));

@@ -121,7 +121,7 @@ void VolumeMachine::start(const TaskId& task, Executor::Done done) {
   if (mounts.empty()) return host.executor.start(task, std::move(done));
   const Mount& mount = mounts[0];
   uses[task.str()] = {mount.source(), mount.volume_driver().empty()};
-  const auto go_on = [this, task, done = std::move(done)](const Result<std::uint64_t>& epoch) {
+  const auto resume = [this, task, done = std::move(done)](const Result<std::uint64_t>& epoch) {
     after(job_time_ns(), [this, task, done, epoch] {
       const auto use = uses.find(task.str());
       if (use == uses.end()) return done(Refusal{Errc::fault, "the container was stopped while it started"});
@@ -133,8 +133,8 @@ void VolumeMachine::start(const TaskId& task, Executor::Done done) {
       host.executor.start(task, done);
     });
   };
-  if (uses[task.str()].is_plain) return go_on(std::uint64_t{0});
-  after(0, [this, go_on, name = mount.source()] { authority_->may_mount(name, go_on); });
+  if (uses[task.str()].is_plain) return resume(std::uint64_t{0});
+  after(0, [this, resume, name = mount.source()] { authority_->may_mount(name, resume); });
 }
 
 void VolumeMachine::stop(const TaskId& task, Executor::Done done) {

@@ -102,7 +102,7 @@ struct ControlClient::State {
 
 ControlClient::ControlClient(std::unique_ptr<State> state) : state_{std::move(state)} {}
 ControlClient::~ControlClient() = default;
-void ControlClient::reason_is(std::string reason) { state_->reason = std::move(reason); }
+void ControlClient::set_reason(std::string reason) { state_->reason = std::move(reason); }
 
 Result<std::unique_ptr<ControlClient>> ControlClient::to(const std::string& host) {
   if (!host.starts_with(kUnix) || host.size() == kUnix.size())

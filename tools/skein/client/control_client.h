@@ -31,7 +31,7 @@ class ControlClient {
   static std::unique_ptr<ControlClient> over(int connected_fd);
   ~ControlClient();
 
-  void reason_is(std::string reason);  // of the commands from now on
+  void set_reason(std::string reason);  // of the commands from now on
 
   Result<Outcome> submit(Command command);
   Result<control::Answer> ask(const control::Question& question);

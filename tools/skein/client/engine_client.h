@@ -39,8 +39,8 @@ class EngineClient {
   };
   using Take = std::function<bool(std::string_view bytes)>;
 
-  const std::string& socket() const { return socket_; }                // its path
-  void reason_is(std::string reason) { reason_ = std::move(reason); }  // of the calls from now on; one line
+  const std::string& socket() const { return socket_; }                 // its path
+  void set_reason(std::string reason) { reason_ = std::move(reason); }  // of the calls from now on; one line
 
   Result<void> stream(const Call& call, const Take& take);
   // Whole lines, each a JSON object.

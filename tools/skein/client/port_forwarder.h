@@ -1,7 +1,7 @@
 // PortForwarder: accepts TCP connections, and copies each to and from a connection of its own that `open` makes.
 //
 // One thread and one poll loop serve all of them. A side that does not read stops only its own connection.
-// The container's bytes come in frames (runtime/api/routes/port_routes.cpp).
+// The container's bytes come in frames (runtime/api/handlers/port_handlers.cpp).
 #pragma once
 #include <poll.h>
 

@@ -96,7 +96,7 @@ int renew_certificate(Session& session, const std::string& typed, bool detach) {
   return session.complain(state.spec().name() + ": not renewed yet; see \"skein certificate ls\"");
 }
 
-int print_site_root(Session& session) {
+int print_route_root(Session& session) {
   const auto answer = session.ask({});
   if (!answer) return session.fail(answer.refusal());
   const std::string& pem = answer->cluster().http_authority().root_cert_pem();
@@ -145,7 +145,7 @@ void add_certificate_commands(CLI::App& app, Session& session) {
   add_inspect(*group, session, {control::CERTIFICATES, as_json, {}});
   add_certificate_changes(*group, session);
   group->add_subcommand("root", "Print the cluster's own root certificate for sites, for clients to trust")
-      ->callback([&session] { session.action = [&session] { return print_site_root(session); }; });
+      ->callback([&session] { session.action = [&session] { return print_route_root(session); }; });
 }
 
 }  // namespace skein::cli

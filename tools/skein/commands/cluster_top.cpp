@@ -19,8 +19,8 @@ namespace {
 
 constexpr std::size_t kTopRowsShown = 20;  // of each table, unless it is asked for alone
 constexpr std::chrono::seconds kTopPause{2};
-constexpr std::array kSummedFigures{"CPUCores",           "MemoryBytes",        "ReceivedBytesPerSecond",
-                                    "SentBytesPerSecond", "ReadBytesPerSecond", "WrittenBytesPerSecond"};
+constexpr std::array kSummedUsage{"CPUCores",           "MemoryBytes",        "ReceivedBytesPerSecond",
+                                  "SentBytesPerSecond", "ReadBytesPerSecond", "WrittenBytesPerSecond"};
 
 struct ClusterTopFlags {
   std::string only, service, node, history, format;
@@ -67,7 +67,7 @@ std::vector<Json> services_of_usage(const Json& tasks) {
     Json& sum = sums.try_emplace(top_text(task, "ServiceName"), Json::object()).first->second;
     sum["Name"] = top_text(task, "ServiceName");
     sum["Tasks"] = top_number(sum, "Tasks") + 1;
-    for (const char* key : kSummedFigures) sum[key] = sum.value(key, 0.0) + task.value(key, 0.0);
+    for (const char* key : kSummedUsage) sum[key] = sum.value(key, 0.0) + task.value(key, 0.0);
   }
   std::vector<Json> rows;
   rows.reserve(sums.size());

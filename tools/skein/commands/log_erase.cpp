@@ -170,7 +170,7 @@ EraseRequest erase_request(const EraseFlags& flags) {
 }
 
 // This manager cannot know whether the others have dropped these records, too.
-void tell_of_unsearched_records(Session& session) {
+void warn_of_unsearched_records(Session& session) {
   const Result<control::NodeStateReply> state = session.client->node_state();
   if (!state || state->log().first_index() <= 1) return;
   session.console.err << printable(
@@ -190,7 +190,7 @@ int erase_as_typed(Session& session, const EraseFlags& flags) {
   if (!flags.yes && !flags.dry_run && (json || !session.console.terminal))
     return session.misuse("this cannot be undone: add --yes to confirm, or --dry-run to see the plan");
   EraseRequest request = erase_request(flags);
-  tell_of_unsearched_records(session);
+  warn_of_unsearched_records(session);
   Result<EraseReport> report = session.client->plan_erasure(request);
   if (!report) return session.fail(report.refusal());
   const bool erases = std::ranges::any_of(report->services(), erases_something);

@@ -32,8 +32,8 @@ RehearsalPicture at_rest(const Session& session, const RehearsalSocket& rehearsa
 }
 
 // `copied`: the last index of the real log. The copy adds records of its own before the command begins.
-void tell(Session& session, std::uint64_t copied, const RehearsalPicture& before, const RehearsalPicture& after,
-          bool client) {
+void notify(Session& session, std::uint64_t copied, const RehearsalPicture& before, const RehearsalPicture& after,
+            bool client) {
   session.console.err << printable(
       "\nRehearsed on a copy as of index {}; {}. {} records would be logged.\n", copied,
       client ? "nothing was changed"
@@ -97,7 +97,7 @@ int rehearse(Session& session, const Plan& plan) {
   (*copy)->begin();
   const int code = wait_for(*child);
   signals.reset();
-  tell(session, plan.state->index(), before, at_rest(session, **copy), command.is_client());
+  notify(session, plan.state->index(), before, at_rest(session, **copy), command.is_client());
   warn_of(session, space->uncovered());
   return code;
 }

@@ -67,7 +67,7 @@ class CloneRun {
   Result<void> prepare();  // changes nothing
   Result<void> take_snapshots();
   Result<void> create(const ClusterAccess& cluster, bool is_real);
-  void tell_how_to_remove(Output& out) const;
+  void print_how_to_remove(Output& out) const;
   int await_services();
 
  private:
@@ -247,7 +247,7 @@ Result<void> CloneRun::create(const ClusterAccess& cluster, bool is_real) {
   return {};
 }
 
-void CloneRun::tell_how_to_remove(Output& out) const {
+void CloneRun::print_how_to_remove(Output& out) const {
   out << "To remove it: docker stack rm " << flags_.copy << '\n';
   if (!clone_.volumes.empty()) {
     out << "When its tasks have stopped: docker volume rm";
@@ -274,10 +274,10 @@ int clone_stack(Session& session, const CloneFlags& flags) {
   if (const Result<void> created = run.create(access_of(session), true); !created) {
     const int code = refuse(created.refusal());
     session.console.err << "The clone is not complete.\n";
-    run.tell_how_to_remove(session.console.err);
+    run.print_how_to_remove(session.console.err);
     return code;
   }
-  run.tell_how_to_remove(session.console.out);
+  run.print_how_to_remove(session.console.out);
   return flags.detach ? kDone : run.await_services();
 }
 

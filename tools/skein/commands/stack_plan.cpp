@@ -124,9 +124,9 @@ Result<bool> print_stack_plan(Session& session, const StackParts& parts, const S
   Terminal& console = session.console;
   const RehearsalPicture at_first = picture_at_rest(console, read);
   const SpecState before = deployable_state(read);
-  const StackDeployment::Tell tell{[](const std::string&) {},
-                                   [&console](const std::string& text) { console.err << text << '\n'; }};
-  if (Result<void> done = StackDeployment{parts, with_real_images(session, (*copy)->access()), tell, checked}.run();
+  const StackDeployment::Notify notify{[](const std::string&) {},
+                                       [&console](const std::string& text) { console.err << text << '\n'; }};
+  if (Result<void> done = StackDeployment{parts, with_real_images(session, (*copy)->access()), notify, checked}.run();
       !done)
     return done.refusal();
   const RehearsalEffects effects = effects_between(at_first, picture_at_rest(console, read));

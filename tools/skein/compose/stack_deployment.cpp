@@ -124,7 +124,7 @@ std::string change_between(ObjectVersions& then, ObjectVersions& now, const std:
 
 // The routes and published ports that only one service can have.
 std::vector<std::string> exclusive_names(const ServiceSpec& spec) {
-  std::vector<std::string> names = route::places_of(spec);
+  std::vector<std::string> names = route::host_paths_of(spec);
   for (const PortConfig& port : spec.endpoint().ports())
     if (port.published_port() != 0)
       names.push_back(fmt::format(":{}/{}", port.published_port(), static_cast<int>(port.protocol())));
@@ -244,8 +244,9 @@ Result<StackObjects> objects_unchanged_since(const StackParts& parts, const Clus
   return present;
 }
 
-StackDeployment::StackDeployment(const StackParts& parts, ClusterAccess cluster, Tell tell, const StackObjects* checked)
-    : parts_{parts}, cluster_{std::move(cluster)}, tell_{std::move(tell)}, checked_{checked} {}
+StackDeployment::StackDeployment(const StackParts& parts, ClusterAccess cluster, Notify notify,
+                                 const StackObjects* checked)
+    : parts_{parts}, cluster_{std::move(cluster)}, notify_{std::move(notify)}, checked_{checked} {}
 
 Result<control::Answer> StackDeployment::all(control::Kind kind) const {
   if (checked_ != nullptr) return checked_->at(kind);
@@ -253,10 +254,10 @@ Result<control::Answer> StackDeployment::all(control::Kind kind) const {
 }
 
 Result<Outcome> StackDeployment::submit(Command command, const std::string& told) {
-  if (!told.empty()) tell_.change(told);
+  if (!told.empty()) notify_.change(told);
   auto outcome = cluster_.submit(std::move(command));
   if (outcome)
-    for (const std::string& warning : outcome->warnings()) tell_.warning(warning);
+    for (const std::string& warning : outcome->warnings()) notify_.warning(warning);
   return outcome;
 }
 
@@ -303,7 +304,8 @@ Result<void> StackDeployment::put_networks() {
   for (const NetworkSpec& spec : parts_.networks) {
     const auto before = there.find(spec.name());
     if (before != there.end() && stack_of(before->second->spec().labels()) == parts_.name) {
-      if (const std::string text = warning_of_network(before->second->spec(), spec); !text.empty()) tell_.warning(text);
+      if (const std::string text = warning_of_network(before->second->spec(), spec); !text.empty())
+        notify_.warning(text);
       continue;
     }
     Command command;

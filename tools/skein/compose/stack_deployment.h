@@ -51,11 +51,11 @@ std::vector<const Service*> services_to_prune(const StackParts& parts, const con
 class StackDeployment {
  public:
   // Called before each change, and with each warning.
-  struct Tell {
+  struct Notify {
     std::function<void(const std::string&)> change, warning;
   };
   // With `checked`, which outlives it, the leader refuses each command whose object is not as in `checked` any more.
-  StackDeployment(const StackParts& parts, ClusterAccess cluster, Tell tell, const StackObjects* checked = nullptr);
+  StackDeployment(const StackParts& parts, ClusterAccess cluster, Notify notify, const StackObjects* checked = nullptr);
 
   Result<void> run();
   const std::vector<AwaitedService>& changed() const { return changed_; }
@@ -70,7 +70,7 @@ class StackDeployment {
 
   const StackParts& parts_;
   const ClusterAccess cluster_;
-  const Tell tell_;
+  const Notify notify_;
   const StackObjects* const checked_;
   std::vector<AwaitedService> changed_;
 };

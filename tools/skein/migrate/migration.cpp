@@ -33,7 +33,7 @@ void Migration::run(std::vector<MigrationStep>& steps) {
     if (interrupt_.came()) break;
     hold_back_if_lacking(step, steps);
     if (step.state != MigrationStep::State::wanted) {
-      tell(step);
+      notify(step);
       continue;
     }
     progress_of(step)(0);
@@ -42,7 +42,7 @@ void Migration::run(std::vector<MigrationStep>& steps) {
     step.state = done ? MigrationStep::State::done : MigrationStep::State::impossible;
     if (!done) step.note = done.refusal().text;
     if (done && step.kind == ObjectKind::volume) copied_volumes_.insert(step.name);
-    tell(step);
+    notify(step);
   }
   status_.clear();
 }
@@ -105,7 +105,7 @@ Transferred Migration::progress_of(const MigrationStep& step) {
   };
 }
 
-void Migration::tell(const MigrationStep& step) {
+void Migration::notify(const MigrationStep& step) {
   if (session_.console.err_terminal) return;
   session_.console.err << printable("{} {}: {}\n", kind_name(step.kind), step.name, state_name(step.state))
                        << std::flush;

@@ -27,7 +27,7 @@ class Migration {
   Result<void> create_container(MigrationStep& step);
   void fit_addresses(MigrationStep& step);
   Transferred progress_of(const MigrationStep& step);
-  void tell(const MigrationStep& step);
+  void notify(const MigrationStep& step);
 
   Session& session_;
   EngineClient& from_;

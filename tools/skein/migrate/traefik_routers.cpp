@@ -12,7 +12,7 @@
 namespace skein::cli {
 namespace {
 
-constexpr std::size_t kClaimsMax = 4 * kRulePlacesMax;  // of a service
+constexpr std::size_t kClaimsMax = 4 * kRuleHostPathsMax;  // of a service
 constexpr std::array<std::string_view, 8> kRouterOptions{"rule",     "entrypoints", "middlewares",      "service",
                                                          "priority", "tls",         "tls.certresolver", "rulesyntax"};
 
@@ -33,13 +33,14 @@ Result<bool> strips_path(const std::vector<std::string>& prefixes, const std::st
 }
 
 // Of a rule that cannot be read as a whole, every quoted text may be a host.
-std::vector<GuardedPlace> guarded_places(const std::string& router, const std::string& rule) {
-  std::vector<GuardedPlace> guarded;
-  if (const Result<std::vector<RulePlace>> places = parse_traefik_rule(rule)) {
-    for (const RulePlace& place : *places) guarded.push_back({router, place.host, without_last_slash(place.prefix)});
+std::vector<GuardedHostPath> guarded_host_paths(const std::string& router, const std::string& rule) {
+  std::vector<GuardedHostPath> guarded;
+  if (const Result<std::vector<RuleHostPath>> host_paths = parse_traefik_rule(rule)) {
+    for (const RuleHostPath& host_path : *host_paths)
+      guarded.push_back({router, host_path.host, without_last_slash(host_path.prefix)});
     return guarded;
   }
-  for (std::size_t open = rule.find_first_of("`\""); open != std::string::npos && guarded.size() < kRulePlacesMax;) {
+  for (std::size_t open = rule.find_first_of("`\""); open != std::string::npos && guarded.size() < kRuleHostPathsMax;) {
     const std::size_t close = std::min(rule.find(rule[open], open + 1), rule.size());
     guarded.push_back({router, lower(rule.substr(open + 1, close - open - 1)), std::nullopt});
     open = rule.find_first_of("`\"", close + 1);
@@ -63,8 +64,8 @@ class RouterReader {
     const bool guards = read ? std::any_of(out_.claims.begin() + before, out_.claims.end(), may_guard)
                              : router.contains("middlewares") || router.contains("tls.options");
     if (guards && out_.guarded.size() < kClaimsMax)
-      for (GuardedPlace& place : guarded_places(name, option_text(router, "rule")))
-        out_.guarded.push_back(std::move(place));
+      for (GuardedHostPath& host_path : guarded_host_paths(name, option_text(router, "rule")))
+        out_.guarded.push_back(std::move(host_path));
   }
   ServiceRouters take() { return std::move(out_); }
 
@@ -89,8 +90,8 @@ class RouterReader {
           !key.starts_with("observability."))
         return Refusal{Errc::invalid, "its option " + key + " cannot be kept"};
     if (!router.contains("rule")) return Refusal{Errc::invalid, "it has no rule"};
-    const Result<std::vector<RulePlace>> places = parse_traefik_rule(option_text(router, "rule"));
-    if (!places) return places.refusal();
+    const Result<std::vector<RuleHostPath>> host_paths = parse_traefik_rule(option_text(router, "rule"));
+    if (!host_paths) return host_paths.refusal();
     const Result<std::vector<const TraefikEntry*>> entries = entries_of(router);
     if (!entries) return entries.refusal();
     const bool has_tls = is_option_true(router, "tls") || !options_under(router, "tls.").empty();
@@ -101,7 +102,7 @@ class RouterReader {
       if (!entry->tls_options.empty())
         return Refusal{Errc::invalid, "the TLS options of its entry point cannot be kept"};
       is_public = true;
-      if (auto added = add_claims(name, router, *places, *entry, is_secure); !added) return added;
+      if (auto added = add_claims(name, router, *host_paths, *entry, is_secure); !added) return added;
     }
     if (is_public) return {};
     return Refusal{Errc::invalid, "it serves neither HTTP on the published port 80 nor HTTPS on 443"};
@@ -122,9 +123,9 @@ class RouterReader {
     return apply_balancer(balancer == balancers_.end() ? TraefikOptions{} : balancer->second, handling);
   }
 
-  Result<void> add_claims(const std::string& name, const TraefikOptions& router, const std::vector<RulePlace>& places,
-                          const TraefikEntry& entry, bool is_secure) {
-    if (out_.claims.size() + places.size() > kClaimsMax)
+  Result<void> add_claims(const std::string& name, const TraefikOptions& router,
+                          const std::vector<RuleHostPath>& host_paths, const TraefikEntry& entry, bool is_secure) {
+    if (out_.claims.size() + host_paths.size() > kClaimsMax)
       return Refusal{Errc::invalid, "the service has too many hosts and paths"};
     TraefikHandling handling;
     const Result<void> handled = handle(router, entry, is_secure, handling);
@@ -135,10 +136,10 @@ class RouterReader {
     const std::string priority = option_text(router, "priority");
     std::from_chars(priority.data(), priority.data() + priority.size(), claim.priority);
     if (claim.priority == 0) claim.priority = static_cast<std::int64_t>(option_text(router, "rule").size());
-    for (const RulePlace& place : places) {
-      claim.host = place.host;
-      claim.path = without_last_slash(place.prefix);
-      claim.ends_in_segment = !claim.path.empty() && !place.prefix.ends_with('/');
+    for (const RuleHostPath& host_path : host_paths) {
+      claim.host = host_path.host;
+      claim.path = without_last_slash(host_path.prefix);
+      claim.ends_in_segment = !claim.path.empty() && !host_path.prefix.ends_with('/');
       const Result<bool> strips = handled ? strips_path(handling.stripped, claim.path) : handled.refusal();
       if (!strips && is_secure) return strips.refusal();
       claim.fault = strips || claim.redirects ? "" : strips.refusal().text;

@@ -25,7 +25,7 @@ struct RouterClaim {
 };
 
 // What a router may keep from some clients, also one that cannot be converted.
-struct GuardedPlace {
+struct GuardedHostPath {
   std::string router, host;
   std::optional<std::string> path;  // unset: its rule cannot be read, so any path
 };
@@ -35,7 +35,7 @@ struct ServiceRouters {
   std::set<std::string> faults;                  // "router web: its rule uses Header()"
   std::set<std::string> dropped;                 // as TraefikHandling's
   std::map<std::string, std::string> passwords;  // lines by the name of their secret
-  std::vector<GuardedPlace> guarded;
+  std::vector<GuardedHostPath> guarded;
 };
 
 ServiceRouters read_routers(const TraefikOptions& labels, const TraefikEntries& entries,

@@ -46,9 +46,9 @@ class ClaimTable {
   std::string fault_of(const std::string& service, const RouterClaim& claim) const {
     for (std::size_t end = claim.path.size(); end != std::string::npos;
          end = end == 0 ? std::string::npos : claim.path.rfind('/', end - 1)) {
-      const auto place = by_place_.find({claim.host, claim.path.substr(0, end)});
-      if (place == by_place_.end()) continue;
-      for (const Owned& other : place->second)
+      const auto host_path = by_place_.find({claim.host, claim.path.substr(0, end)});
+      if (host_path == by_place_.end()) continue;
+      for (const Owned& other : host_path->second)
         if (std::string fault = conflict(claim, *other.claim, *other.service == service); !fault.empty()) return fault;
     }
     return {};
@@ -81,38 +81,39 @@ class ClaimTable {
 
 // What each host and path gets, with the key https.
 std::map<HostAndPath, RouteKeys> join_schemes(const std::vector<RouterClaim>& claims, ConvertedRoutes& out) {
-  std::map<HostAndPath, RouteKeys> places;
+  std::map<HostAndPath, RouteKeys> host_paths;
   std::set<HostAndPath> secure;
   for (const RouterClaim& claim : claims)
     if (claim.is_secure) {
-      places[{claim.host, claim.path}] = claim.labels;
+      host_paths[{claim.host, claim.path}] = claim.labels;
       secure.insert({claim.host, claim.path});
     }
   for (const RouterClaim& claim : claims) {
     if (claim.ends_in_segment) out.notes.insert("paths match by whole segments");
     if (claim.is_secure || claim.redirects) continue;
-    const HostAndPath place{claim.host, claim.path};
+    const HostAndPath host_path{claim.host, claim.path};
     RouteKeys keys = claim.labels;
-    if (secure.contains(place)) {
-      places[place].erase("https");
-      if (claim.fault.empty() && places[place] == keys)
-        places[place]["https"] = "optional";
+    if (secure.contains(host_path)) {
+      host_paths[host_path].erase("https");
+      if (claim.fault.empty() && host_paths[host_path] == keys)
+        host_paths[host_path]["https"] = "optional";
       else
         out.notes.insert("router " + claim.router + " becomes a redirect to HTTPS");
     } else if (claim.fault.empty()) {
       keys["https"] = "off";
-      places[place] = std::move(keys);
+      host_paths[host_path] = std::move(keys);
     } else {
       out.faults.insert("router " + claim.router + ": " + claim.fault);
     }
   }
-  return places;
+  return host_paths;
 }
 
 // A route has each of its paths on each of its hosts.
-void write_labels(const std::map<HostAndPath, RouteKeys>& places, ConvertedRoutes& out) {
+void write_labels(const std::map<HostAndPath, RouteKeys>& host_paths, ConvertedRoutes& out) {
   std::map<std::pair<RouteKeys, std::string>, std::vector<std::string>> paths;  // by keys and host
-  for (const auto& [place, keys] : places) paths[{keys, place.first}].push_back(shown_path(place.second));
+  for (const auto& [host_path, keys] : host_paths)
+    paths[{keys, host_path.first}].push_back(shown_path(host_path.second));
   std::map<std::pair<std::vector<std::string>, RouteKeys>, std::vector<std::string>> hosts;
   for (const auto& [of, list] : paths) hosts[{list, of.first}].push_back(of.second);
   int number = 0;
@@ -131,15 +132,15 @@ ConvertedRoutes convert(const std::string& service, const ServiceRouters& router
   for (const RouterClaim& claim : routers.claims)
     if (const std::string fault = claim.fault.empty() ? table.fault_of(service, claim) : ""; !fault.empty())
       out.faults.insert("router " + claim.router + ": " + fault);
-  const std::map<HostAndPath, RouteKeys> places = join_schemes(routers.claims, out);
+  const std::map<HostAndPath, RouteKeys> host_paths = join_schemes(routers.claims, out);
   if (!out.faults.empty()) return {{}, {}, {}, out.faults};
-  for (const auto& [place, keys] : places)
+  for (const auto& [host_path, keys] : host_paths)
     if (const auto secret = keys.find("passwords"); secret != keys.end()) {
       const auto lines = routers.passwords.find(secret->second);
       out.passwords[secret->second] = lines == routers.passwords.end() ? "" : lines->second;
     }
   for (const std::string& what : routers.dropped) out.notes.insert("left out: " + what);
-  write_labels(places, out);
+  write_labels(host_paths, out);
   return out;
 }
 
@@ -168,16 +169,17 @@ void refuse_exposing(const std::map<std::string, ServiceRouters>& routers,
       if (!claim.redirects) by_host.emplace(claim.host, std::pair{&service, &claim});
   }
   for (std::size_t next = 0; next < refused.size(); ++next)
-    for (const GuardedPlace& place : routers.at(*refused[next]).guarded)
-      for (auto [at, end] = by_host.equal_range(place.host); at != end; ++at) {
+    for (const GuardedHostPath& host_path : routers.at(*refused[next]).guarded)
+      for (auto [at, end] = by_host.equal_range(host_path.host); at != end; ++at) {
         const auto [service, claim] = at->second;
         ConvertedRoutes& out = converted.at(*service);
-        if (!out.faults.empty() || (place.path && !(*place.path + "/").starts_with(claim->path + "/"))) continue;
+        if (!out.faults.empty() || (host_path.path && !(*host_path.path + "/").starts_with(claim->path + "/")))
+          continue;
         out = {};
         out.faults.insert(
             fmt::format("router {}: it would get the requests for router {} of {}, which is refused, "
                         "without its middlewares",
-                        claim->router, place.router, *refused[next]));
+                        claim->router, host_path.router, *refused[next]));
         refused.push_back(service);
       }
 }

@@ -10,7 +10,7 @@ namespace {
 constexpr std::size_t kRuleValueMax = 1024;
 constexpr std::size_t kMatcherNameMax = 32;
 
-using RulePlaces = std::vector<RulePlace>;  // any of them
+using RuleHostPaths = std::vector<RuleHostPath>;  // any of them
 
 std::string in_lower_case(std::string_view text) {
   std::string out{text};
@@ -20,11 +20,11 @@ std::string in_lower_case(std::string_view text) {
 
 Refusal rule_fault(const std::string& why) { return {Errc::invalid, "its rule " + why}; }
 
-Result<RulePlaces> both_of(const RulePlaces& left, const RulePlaces& right) {
-  if (left.size() * right.size() > kRulePlacesMax) return rule_fault("has more than 1000 hosts and paths");
-  RulePlaces out;
-  for (const RulePlace& a : left)
-    for (const RulePlace& b : right) {
+Result<RuleHostPaths> both_of(const RuleHostPaths& left, const RuleHostPaths& right) {
+  if (left.size() * right.size() > kRuleHostPathsMax) return rule_fault("has more than 1000 hosts and paths");
+  RuleHostPaths out;
+  for (const RuleHostPath& a : left)
+    for (const RuleHostPath& b : right) {
       if ((!a.host.empty() && !b.host.empty()) || (!a.prefix.empty() && !b.prefix.empty()))
         return rule_fault("asks for two hosts or two paths at once");
       out.push_back({a.host + b.host, a.prefix + b.prefix});
@@ -36,10 +36,10 @@ class RuleReader {
  public:
   explicit RuleReader(std::string_view text) : rest_{text} {}
 
-  Result<RulePlaces> whole() {
-    Result<RulePlaces> places = alternatives(0);
+  Result<RuleHostPaths> whole() {
+    Result<RuleHostPaths> host_paths = alternatives(0);
     skip_spaces();
-    return places && !rest_.empty() ? Result<RulePlaces>{malformed()} : places;
+    return host_paths && !rest_.empty() ? Result<RuleHostPaths>{malformed()} : host_paths;
   }
 
  private:
@@ -53,30 +53,30 @@ class RuleReader {
     return true;
   }
 
-  Result<RulePlaces> alternatives(int depth) {
+  Result<RuleHostPaths> alternatives(int depth) {
     if (depth > kRuleDepthMax) return rule_fault("has more than 32 levels of parentheses");
-    RulePlaces all;
+    RuleHostPaths all;
     do {
-      Result<RulePlaces> some = operand(depth);
+      Result<RuleHostPaths> some = operand(depth);
       while (some && take("&&")) {
-        const Result<RulePlaces> next = operand(depth);
+        const Result<RuleHostPaths> next = operand(depth);
         some = next ? both_of(*some, *next) : next;
       }
       if (!some) return some;
       all.insert(all.end(), some->begin(), some->end());
-      if (all.size() > kRulePlacesMax) return rule_fault("has more than 1000 hosts and paths");
+      if (all.size() > kRuleHostPathsMax) return rule_fault("has more than 1000 hosts and paths");
     } while (take("||"));
     return all;
   }
 
-  Result<RulePlaces> operand(int depth) {
+  Result<RuleHostPaths> operand(int depth) {
     if (take("!")) return rule_fault("has a negation");
     if (!take("(")) return matcher();
-    Result<RulePlaces> inner = alternatives(depth + 1);
-    return inner && !take(")") ? Result<RulePlaces>{malformed()} : inner;
+    Result<RuleHostPaths> inner = alternatives(depth + 1);
+    return inner && !take(")") ? Result<RuleHostPaths>{malformed()} : inner;
   }
 
-  Result<RulePlaces> matcher() {
+  Result<RuleHostPaths> matcher() {
     const auto is_letter = [](char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0; };
     const std::string_view name{rest_.begin(), std::ranges::find_if_not(rest_, is_letter)};
     rest_.remove_prefix(name.size());
@@ -84,14 +84,14 @@ class RuleReader {
     const std::string known = in_lower_case(name);
     const bool is_host = known == "host" || known == "hostheader";
     if (!is_host && known != "pathprefix") return rule_fault("uses " + std::string{name} + "()");
-    RulePlaces places;
+    RuleHostPaths host_paths;
     do {
       const Result<std::string> text = value(is_host);
       if (!text) return text.refusal();
-      places.push_back(is_host ? RulePlace{in_lower_case(*text), {}} : RulePlace{{}, *text});
-      if (places.size() > kRulePlacesMax) return rule_fault("has more than 1000 hosts and paths");
+      host_paths.push_back(is_host ? RuleHostPath{in_lower_case(*text), {}} : RuleHostPath{{}, *text});
+      if (host_paths.size() > kRuleHostPathsMax) return rule_fault("has more than 1000 hosts and paths");
     } while (take(","));
-    return take(")") ? Result<RulePlaces>{std::move(places)} : malformed();
+    return take(")") ? Result<RuleHostPaths>{std::move(host_paths)} : malformed();
   }
 
   // A comma or a space would divide it in the list of a label; braces hold patterns in version 2.
@@ -112,11 +112,12 @@ class RuleReader {
 
 }  // namespace
 
-Result<std::vector<RulePlace>> parse_traefik_rule(std::string_view rule) {
-  Result<RulePlaces> places = RuleReader{rule}.whole();
-  if (places && std::ranges::any_of(*places, [](const RulePlace& place) { return place.host.empty(); }))
+Result<std::vector<RuleHostPath>> parse_traefik_rule(std::string_view rule) {
+  Result<RuleHostPaths> host_paths = RuleReader{rule}.whole();
+  if (host_paths &&
+      std::ranges::any_of(*host_paths, [](const RuleHostPath& host_path) { return host_path.host.empty(); }))
     return rule_fault("names no host");
-  return places;
+  return host_paths;
 }
 
 }  // namespace skein::cli

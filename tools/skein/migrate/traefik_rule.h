@@ -10,16 +10,16 @@
 
 namespace skein::cli {
 
-inline constexpr std::size_t kRulePlacesMax = 1000;
+inline constexpr std::size_t kRuleHostPathsMax = 1000;
 inline constexpr int kRuleDepthMax = 32;
 
-struct RulePlace {
+struct RuleHostPath {
   std::string host;    // lower case
   std::string prefix;  // as typed; empty: all paths
-  auto operator<=>(const RulePlace&) const = default;
+  auto operator<=>(const RuleHostPath&) const = default;
 };
 
 // Refused: a matcher other than Host and PathPrefix; a negation; a part without a host; a malformed or too large rule.
-Result<std::vector<RulePlace>> parse_traefik_rule(std::string_view rule);
+Result<std::vector<RuleHostPath>> parse_traefik_rule(std::string_view rule);
 
 }  // namespace skein::cli

@@ -8,7 +8,7 @@
 
 #include "actors/rehearsal/failed_nodes.h"
 #include "actors/rehearsal/outage_rehearsal.h"
-#include "runtime/query/image_places.h"
+#include "runtime/query/image_locations.h"
 #include "tools/skein/rehearsal/failure_text.h"
 #include "tools/skein/rehearsal/rehearsed_command.h"
 

@@ -44,7 +44,7 @@ void note_routes(const ServiceSpec& spec, RehearsalPicture& picture) {
       const std::string key = label.key().starts_with(prefix) ? label.key().substr(prefix.size()) : ".";
       if (key != "host" && key != "path" && key.find('.') == key.npos) options.insert(key + "=" + label.value());
     }
-    for (const std::string& place : route::places_of(route)) {
+    for (const std::string& place : route::host_paths_of(route)) {
       picture.routes[place] = spec.name();
       picture.route_options[place] = options;
     }

@@ -165,7 +165,7 @@ bool CertifierWorld::carry_out(Certifier::Step step) {
     if (crashes()) return false;
     AcmeAnswer answer = authority.answer(call);
     if (crashes()) return false;
-    certifier_->hear(ticket, std::move(answer), now);
+    certifier_->on_answer(ticket, std::move(answer), now);
   }
   if (step.decision.empty()) return true;
   if (crashes()) return false;

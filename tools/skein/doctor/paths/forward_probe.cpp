@@ -44,14 +44,14 @@ std::string dotted(std::uint32_t address) {
 sockaddr_in endpoint(std::uint32_t address, std::uint16_t port) { return {AF_INET, htons(port), {htonl(address)}, {}}; }
 
 // Where a namespace is connected. Addresses are in host order.
-struct ProbePlace {
+struct ProbeLocation {
   std::string bridge;  // empty: the node's end of the link has the gateway's address
   std::uint32_t address = 0, gateway = 0;
   int prefix = 30, mtu = 1500;
 };
 
 // Containers get the lowest free address, so the highest ones stay free. `memory`: the daemon's network.json.
-std::optional<ProbePlace> place_on(const std::string& bridge, const std::string& memory) {
+std::optional<ProbeLocation> place_on(const std::string& bridge, const std::string& memory) {
   const UniqueFd socket{::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)};
   std::array<ifreq, 3> asked{};
   for (ifreq& each : asked) bridge.copy(each.ifr_name, IFNAMSIZ - 1);
@@ -64,14 +64,14 @@ std::optional<ProbePlace> place_on(const std::string& bridge, const std::string&
   const std::uint32_t gateway = number(asked[0]), mask = number(asked[1]);
   for (std::uint32_t address = (gateway | ~mask) - 1; address > (gateway & mask); --address)
     if (address != gateway && memory.find('"' + dotted(address) + '"') == std::string::npos)
-      return ProbePlace{bridge, address, gateway, __builtin_popcount(mask), asked[2].ifr_mtu};
+      return ProbeLocation{bridge, address, gateway, __builtin_popcount(mask), asked[2].ifr_mtu};
   return std::nullopt;
 }
 
 // A network namespace with a listening socket and a link to this machine.
 class ProbeHost {
  public:
-  ProbeHost(std::string link, const ProbePlace& place) : link_{std::move(link)}, place_{place} {
+  ProbeHost(std::string link, const ProbeLocation& place) : link_{std::move(link)}, place_{place} {
     std::thread{[this] { make(); }}.join();
     const std::string end = place.bridge.empty() ? fmt::format("ip addr add {}/30 dev {}", dotted(place.gateway), link_)
                                                  : fmt::format("ip link set {} master {}", link_, place.bridge);
@@ -82,7 +82,7 @@ class ProbeHost {
   ProbeHost& operator=(const ProbeHost&) = delete;
 
   bool is_ready() const { return static_cast<bool>(listener_); }
-  const ProbePlace& place() const { return place_; }
+  const ProbeLocation& place() const { return place_; }
 
   // The socket is still connecting.
   UniqueFd connect(const sockaddr_in& to) const {
@@ -115,7 +115,7 @@ class ProbeHost {
   }
 
   const std::string link_;
-  const ProbePlace place_;
+  const ProbeLocation place_;
   UniqueFd space_, listener_;
 };
 
@@ -144,7 +144,7 @@ void run_trials(std::list<ProbeTrial> trials, int rounds) {
   for (const ProbeTrial& trial : trials) *trial.passes = false;
 }
 
-Forwarding try_between(const std::vector<ProbePlace>& places) {
+Forwarding try_between(const std::vector<ProbeLocation>& places) {
   const ProbeHost outside{"doctor-a", {"", kProbeSubnets + 2, kProbeSubnets + 1}};
   const ProbeHost beyond{"doctor-b", {"", kProbeSubnets + 6, kProbeSubnets + 5}};
   std::list<ProbeHost> containers;
@@ -152,7 +152,7 @@ Forwarding try_between(const std::vector<ProbePlace>& places) {
   Forwarding seen;
   std::string rules =
       "add table ip skein_doctor; add chain ip skein_doctor published { type nat hook prerouting priority -101; }";
-  for (const ProbePlace& place : places) {
+  for (const ProbeLocation& place : places) {
     const ProbeHost& container = containers.emplace_back(fmt::format("doctor-{}", containers.size()), place);
     const auto port = static_cast<std::uint16_t>(kProbePort + containers.size());
     rules += fmt::format("; add rule ip skein_doctor published iifname doctor-a tcp dport {} dnat to {}:{}", port,
@@ -180,7 +180,7 @@ Forwarding try_forwarding(const std::string& data_root) {
   const std::string memory = read_text(data_root + "/network.json");
   const auto of_tasks = place_on("skgwbridge", memory);
   if (!of_tasks) return {};
-  std::vector<ProbePlace> places{*of_tasks};
+  std::vector<ProbeLocation> places{*of_tasks};
   auto of_containers = place_on("skdocker0", memory);
   if (!of_containers) of_containers = place_on("docker0", memory);
   if (of_containers) places.push_back(*of_containers);
