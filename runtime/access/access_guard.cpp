@@ -14,7 +14,7 @@
 #include "runtime/access/used_objects.h"
 #include "runtime/api/access_objects.h"
 #include "runtime/api/api_context.h"
-#include "runtime/control/control_operations.h"
+#include "runtime/api/control_operations.h"
 #include "runtime/input/json_text.h"
 
 namespace skein {

@@ -5,10 +5,10 @@
 #include <utility>
 
 #include "runtime/access/used_objects.h"
+#include "runtime/api/control_operations.h"
 #include "runtime/api/engine_api.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/console/local_console.h"
-#include "runtime/control/control_operations.h"
 #include "runtime/control/control_tunnel.h"
 #include "runtime/event_stream/stream_api.h"
 #include "runtime/node/metrics.h"

@@ -95,7 +95,7 @@ INCLUDE_TABLE = [
     (["runtime/console", "runtime/event_stream"], FRONT_END + HISTORY + ["runtime/event_stream"]),
     (["runtime/control"], FRONT_END + HISTORY + ["actors/plan/placement", "actors/plan/revert", "actors/plan/service",
                                                  "runtime/grpc"]),
-    (["runtime/access"], FRONT_END + ["actors/plan/node", "runtime/control", "runtime/plugins"]),
+    (["runtime/access"], FRONT_END + ["actors/plan/node", "runtime/plugins"]),
 
     ([CLI], CLI_BASE + CLI_TOOLS + [CLI + "/commands", "events/views", "runtime/event_stream", "runtime/proof"]),
     ([CLI + "/commands"], CLI_BASE + CLI_TOOLS + [
@@ -104,7 +104,7 @@ INCLUDE_TABLE = [
     ([CLI + "/client"], CLI_BASE + IMAGES + ["events/views", "runtime/containers/files", "runtime/event_stream",
                                              "runtime/grpc", "runtime/history", "runtime/query"]),
     ([CLI + "/flags"], CLI_BASE + ["runtime/images"]),
-    ([CLI + "/format"], CLI_BASE + ["events/views", "runtime/control", "runtime/history", "runtime/query",
+    ([CLI + "/format"], CLI_BASE + ["events/views", "runtime/api", "runtime/history", "runtime/query",
                                     "runtime/template"]),
     ([CLI + "/archive"], CLI_BASE + EVENTS + [
         "actors/base", "actors/manager", "actors/manager/past", "actors/manager/retention", "runtime/control",

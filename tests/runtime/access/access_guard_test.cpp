@@ -7,7 +7,7 @@
 #include <functional>
 
 #include "events/proto/control.pb.h"
-#include "runtime/control/control_operations.h"
+#include "runtime/api/control_operations.h"
 #include "runtime/event_stream/stream_api.h"
 #include "tests/runtime/access/leader_end.h"
 #include "tests/runtime/api/world.h"

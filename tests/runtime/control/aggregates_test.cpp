@@ -10,7 +10,7 @@
 #include "events/base/ascii.h"
 #include "events/proto/history.pb.h"
 #include "events/store/log_level.h"
-#include "runtime/control/control_operations.h"
+#include "runtime/api/control_operations.h"
 #include "runtime/query/answer_objects.h"
 
 namespace skein {
@@ -70,7 +70,7 @@ TEST(Aggregates, EveryCommandHasOneRowAndAnAction) {
     const bool is_internal = command.has_found_cluster() || command.has_begin_revert() || command.has_log_access() ||
                              command.has_erase_values() || command.has_finish_erasure();
     EXPECT_EQ(action_of(command).empty(), is_internal)
-        << body->full_name() << " needs a row in runtime/control/control_operations.cpp";
+        << body->full_name() << " needs a row in runtime/api/control_operations.cpp";
   }
 }
 

@@ -5,9 +5,9 @@
 #include <set>
 
 #include "events/views/event_targets.h"
+#include "runtime/api/control_operations.h"
 #include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
-#include "runtime/control/control_operations.h"
 #include "tools/skein/format/record_text.h"
 
 namespace skein::cli {

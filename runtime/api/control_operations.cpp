@@ -1,4 +1,4 @@
-#include "runtime/control/control_operations.h"
+#include "runtime/api/control_operations.h"
 
 #include <algorithm>
 #include <array>
