@@ -1,4 +1,4 @@
-// Status queries: commands that only read what the leader has in memory. They write no record.
+// How the queries of runtime/query/leader_status.h travel to the leader: as bodies of Command that write no record.
 #pragma once
 #include "events/proto/commands.pb.h"
 

@@ -9,7 +9,6 @@
 #include <string_view>
 #include <utility>
 
-#include "events/domain/status_query.h"
 #include "runtime/access/access_subject.h"
 #include "runtime/access/used_objects.h"
 #include "runtime/api/access_objects.h"
@@ -240,7 +239,7 @@ Result<void> AccessGuard::check_new_content(const Caller& caller, const Command&
 }
 
 Result<void> AccessGuard::check_command(const Caller& caller, const Command& command, Gateway& gateway) const {
-  if (is_status_query(command) || rules_.get()->empty()) return {};
+  if (rules_.get()->empty()) return {};
   std::vector<LabelMap> sets;  // read only if a rule for this user and command has labels
   Result<void> may = check(caller, action_of(command), [&] {
     sets = read(gateway, [&](const View& view) { return labels_for_rules(command, view); });
@@ -266,13 +265,12 @@ AccessChecks AccessGuard::checks() {
           [this](const Caller& caller, const Operation& operation, const AccessObject& object) {
             return check_call(caller, operation, object);
           },
-          [this](const Caller& caller, const Operation& operation, const Result<void>& outcome) {
-            log_.note(caller, access_of(operation.action, {}, outcome));
-          }};
+          [this](const Caller& caller, const Operation& operation, const AccessObject& object,
+                 const Result<void>& outcome) { log_.note(caller, access_of(operation.action, object, outcome)); }};
 }
 
 void AccessGuard::answered(const Caller& caller, const Command& command, const Outcome& outcome) {
-  if (outcome.code() == 0 || is_status_query(command)) return;
+  if (outcome.code() == 0) return;
   const Refusal why{static_cast<Errc>(outcome.code()), outcome.text()};
   log_.note(caller, access_of(action_of(command), {{}, {}, subject_name(command), {}}, why));
 }

@@ -24,8 +24,8 @@ std::string go_header_name(std::string_view name) {
 }
 
 nlohmann::json told_headers(const Headers& headers) {
-  constexpr std::array<std::string_view, 6> kUntold{"Skein-Backup-Key",  "Authorization", "X-Registry-Auth",
-                                                    "X-Registry-Config", "Host",          "Transfer-Encoding"};
+  constexpr std::array<std::string_view, 5> kUntold{"Authorization", "X-Registry-Auth", "X-Registry-Config", "Host",
+                                                    "Transfer-Encoding"};
   nlohmann::json out = nlohmann::json::object();
   for (const auto& [given, value] : headers)
     if (const std::string name = go_header_name(given); std::ranges::find(kUntold, name) == kUntold.end())

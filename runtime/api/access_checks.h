@@ -15,7 +15,8 @@ struct AccessChecks {
   std::function<Result<void>(const Caller&, const Command&, Gateway&)> command = {};
   // Before another call of the control socket, and after one whose effect is `act`.
   std::function<Result<void>(const Caller&, const Operation&, const AccessObject&)> call = {};
-  std::function<void(const Caller&, const Operation&, const Result<void>& outcome)> call_ended = {};
+  std::function<void(const Caller&, const Operation&, const AccessObject&, const Result<void>& outcome)> call_ended =
+      {};
 };
 
 }  // namespace skein

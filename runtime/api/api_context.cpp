@@ -110,7 +110,7 @@ Refusal as_rpc_error(Errc code, const std::string& text) {
   return {code, std::string{"rpc error: code = "} + rpc_code(code) + " desc = " + text};
 }
 
-Result<Outcome> await_outcome(const ApiContext& context, Gateway& gateway, Command command, const Request& request) {
+Result<Outcome> submit(const ApiContext& context, Gateway& gateway, Command command, const Request& request) {
   command.set_id(context.random_id());
   const Caller caller = caller_of(request);
   if (Result<void> may = admit_command(context.checks, context.networks, caller, command, gateway); !may)
@@ -118,13 +118,8 @@ Result<Outcome> await_outcome(const ApiContext& context, Gateway& gateway, Comma
   std::string warning = resolve_image(command, context.images, gateway);
   Outcome outcome = gateway.submit(std::move(command), caller);
   if (!warning.empty()) outcome.add_warnings(std::move(warning));
-  return outcome;
-}
-
-Result<Outcome> submit(const ApiContext& context, Gateway& gateway, Command command, const Request& request) {
-  Result<Outcome> outcome = await_outcome(context, gateway, std::move(command), request);
-  if (!outcome || outcome->code() == 0) return outcome;
-  Refusal why = refusal_in(*outcome);
+  if (outcome.code() == 0) return outcome;
+  Refusal why = refusal_in(outcome);
   why.text = as_rpc_error(why.code, why.text).text;
   return why;
 }

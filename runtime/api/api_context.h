@@ -46,7 +46,7 @@ struct ApiContext {
   void notify(const ContainerRecord& container, std::string action, std::map<std::string, std::string> more = {}) const;
   void tell_image(const std::string& id, const std::string& name, const char* action) const;
 
-  std::string random_id() const;  // a new command id, a token's secret
+  std::string random_id() const;  // a new command id, a join token's secret
 };
 
 // The cluster, at least as new as anything that anybody was told before this request; or why it cannot be asked (503,
@@ -65,8 +65,6 @@ std::string shown_reference(const std::string& typed);
 // Submits with a command id and the caller's identity. A refusal gets the words gRPC puts before it, as scripts that
 // were written for Docker see them: "rpc error: code = NotFound desc = ...".
 Result<Outcome> submit(const ApiContext& context, Gateway& gateway, Command command, const Request& request);
-// As submit(), but the leader's refusal is in the outcome.
-Result<Outcome> await_outcome(const ApiContext& context, Gateway& gateway, Command command, const Request& request);
 Refusal as_rpc_error(Errc code, const std::string& text);
 
 // Runs `look` against the live View and gives back what it returned.

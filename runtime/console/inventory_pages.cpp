@@ -8,6 +8,7 @@
 #include "events/base/ascii.h"
 #include "runtime/api/json/certificate_json.h"
 #include "runtime/api/json/volume_words.h"
+#include "runtime/query/leader_status.h"
 #include "runtime/query/route_rows.h"
 #include "runtime/query/service_uses.h"
 
@@ -95,13 +96,15 @@ Result<Inventory> read_inventory(const PageRequest& page, Aggregate kind) {
   return found;
 }
 
-// An empty outcome for the past, and if the leader does not answer; then `out` gets a note about `what`.
-Outcome leaders_part(const PageRequest& page, Command command, const std::string& what, Json& out) {
-  if (page.at) return {};
-  Result<Outcome> outcome = page.ask_leader(std::move(command));
-  if (outcome) return *std::move(outcome);
-  out["note"] = "The state of " + what + " is not known: " + outcome.refusal().text;
-  return {};
+// Empty if the leader has not answered; then `out` gets a note about `what`.
+template <class Status>
+Status leaders_part(const PageRequest& page, Result<Status> status, const std::string& what, Json& out) {
+  if (!status) {
+    out["note"] = "The state of " + what + " is not known: " + status.refusal().text;
+    return {};
+  }
+  if (const ValueKey key = page.value_key()) hide_values(*status, *key);
+  return *std::move(status);
 }
 
 }  // namespace
@@ -120,19 +123,17 @@ Result<Json> routes_page(const PageRequest& page) {
   const Result<Inventory> found = read_inventory(page, Aggregate::certificate);
   if (!found) return found.refusal();
   Json out{{"routes", Json::array()}, {"certificates", Json::array()}, {"entries", Json::array()}};
-  Command command;
-  command.mutable_read_route_status();
   RouteRows rows;
   for (const ServicePtr& service : found->services) add_route_rows(*service, rows);
-  const Outcome live = rows.empty() ? Outcome{} : leaders_part(page, std::move(command), "the entry nodes", out);
-  for (const auto& [host_path, row] : rows)
-    out["routes"].push_back(route_row_json(host_path, row, live.route_status()));
+  RouteStatus live;
+  if (!page.at && !rows.empty()) live = leaders_part(page, query_route_status(page.gateway), "the entry nodes", out);
+  for (const auto& [host_path, row] : rows) out["routes"].push_back(route_row_json(host_path, row, live));
   const WallTime now = page.at ? found->time : page.now();
   const ValueKey key = page.value_key();
   const ClusterPtr cluster = shown_with(key, found->cluster);
   for (const Object& each : found->objects)
     out["certificates"].push_back(certificate_row_json(*shown_with(key, each.as<SiteCertificate>()), *cluster, now));
-  for (const EntryStatus& entry : live.route_status().entries()) out["entries"].push_back(entry_row_json(entry));
+  for (const EntryStatus& entry : live.entries()) out["entries"].push_back(entry_row_json(entry));
   return out;
 }
 
@@ -140,12 +141,12 @@ Result<Json> volumes_page(const PageRequest& page) {
   const Result<Inventory> found = read_inventory(page, Aggregate::volume);
   if (!found) return found.refusal();
   Json out{{"volumes", Json::array()}, {"mounts", Json::array()}};
-  Command command;
-  command.mutable_read_volume_status();
-  const Outcome live = found->objects.empty() ? Outcome{} : leaders_part(page, std::move(command), "the copies", out);
+  VolumeStatusList live;
+  if (!page.at && !found->objects.empty())
+    live = leaders_part(page, query_volume_status(page.gateway), "the copies", out);
   const ValueKey key = page.value_key();
   const VolumeUses uses = volume_uses(found->services, found->objects, *found->cluster);
-  const auto& statuses = live.volume_status().volumes();
+  const auto& statuses = live.volumes();
   for (const Object& each : found->objects) {
     const auto status = std::ranges::find(statuses, each.id(), &VolumeStatus::volume_id);
     out["volumes"].push_back(volume_row_json(*shown_with(key, each.as<ClusterVolume>()),

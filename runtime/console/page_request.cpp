@@ -19,15 +19,6 @@ Result<void> PageRequest::read(const std::function<void(const View&)>& reader) c
   return {};
 }
 
-Result<Outcome> PageRequest::ask_leader(Command command) const {
-  if (gateway.leader_id().empty()) return Refusal{Errc::unavailable, "the swarm does not have a leader"};
-  command.set_id(api.random_id());
-  Outcome outcome = gateway.submit(std::move(command), caller_of(request));
-  if (outcome.code() != 0) return Refusal{static_cast<Errc>(outcome.code()), outcome.text()};
-  if (const ValueKey key = value_key()) hide_values(outcome, *key);
-  return outcome;
-}
-
 Result<std::optional<Moment>> moment_in_query(const Query& query, const char* key) {
   const std::string typed = query.get(key);
   if (typed.empty()) return std::optional<Moment>{};

@@ -37,9 +37,6 @@ struct PageRequest {
   ValueKey value_key() const;  // not within read()
   WallTime now() const;
   Result<void> read(const std::function<void(const View&)>& reader) const;  // as of `at`
-  // For a command that only reads what the leader knows; hides the values.
-  // Refused at once if there is no leader.
-  Result<Outcome> ask_leader(Command command) const;
 };
 
 // The index of a record, or a time; nullopt if the query lacks `key`.

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <cstdint>
-#include <map>
 #include <string>
 
 #include "runtime/query/cluster_status.h"
@@ -44,8 +43,7 @@ Json used_json(const std::string& id, const UsageFigures& figures) {
 }  // namespace
 
 Result<Json> status_page(const PageRequest& page) {
-  const Result<ClusterStatus> status =
-      page.at ? read_status_at(page.gateway, *page.at) : Result<ClusterStatus>{read_status(page.gateway)};
+  const Result<ClusterStatus> status = read_status_at(page.gateway, page.at);
   if (!status) return status.refusal();
   Json out{{"problems", Json::array()}, {"note", status->note}};
   const ValueKey key = page.value_key();
@@ -62,17 +60,9 @@ Result<Json> usage_page(const PageRequest& page) {
   request.set_node(!request.tasks());
   const ClusterUsage usage = read_cluster_usage(page.gateway, request);
   Json out{{"used", Json::array()}, {"note", silent_nodes_note(usage)}};
-  std::map<std::string, UsageFigures> services;
-  for (const NodeUsage& node : usage.nodes()) {
+  for (const NodeUsage& node : usage.nodes())
     if (request.node() && node.has_figures()) out["used"].push_back(used_json(node.node_id(), node.figures()));
-    for (const TaskUsage& task : node.tasks()) {
-      if (task.service_id().empty()) continue;
-      UsageFigures& sum = services[task.service_id()];
-      sum.set_cpu_cores(sum.cpu_cores() + task.figures().cpu_cores());
-      sum.set_memory_bytes(sum.memory_bytes() + task.figures().memory_bytes());
-    }
-  }
-  for (const auto& [id, sum] : services) out["used"].push_back(used_json(id, sum));
+  for (const auto& [id, service] : usage_of_services(usage)) out["used"].push_back(used_json(id, service.figures));
   return out;
 }
 

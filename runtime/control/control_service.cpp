@@ -12,6 +12,7 @@
 #include "events/base/text_encoding.h"
 #include "events/domain/access.h"
 #include "events/domain/command_fingerprint.h"
+#include "events/domain/status_query.h"
 #include "events/store/log_level.h"
 #include "events/views/encoded_field.h"
 #include "runtime/api/access_objects.h"
@@ -37,12 +38,6 @@ namespace {
 
 constexpr std::size_t kViaBytesMax = 64;
 constexpr std::size_t kCommandIdMax = 1024;  // managers remember 65,536 of them
-
-std::optional<Moment> moment_of(const control::Moment& at) {
-  if (at.has_index()) return LogIndex{at.index()};
-  if (at.has_time_ns()) return WallTime{at.time_ns()};
-  return std::nullopt;
-}
 
 std::string said_in(const grpc::ServerContextBase& context, const char* key) {
   const auto& metadata = context.client_metadata();
@@ -145,6 +140,12 @@ std::string copy_for_clients(const View& view) {
 
 }  // namespace
 
+std::optional<Moment> moment_of(const control::Moment& at) {
+  if (at.has_index()) return LogIndex{at.index()};
+  if (at.has_time_ns()) return WallTime{at.time_ns()};
+  return std::nullopt;
+}
+
 Result<Caller> ControlService::admit(const grpc::ServerContextBase& context, std::string_view call,
                                      const AccessObject& object) const {
   const auto principal = ports_.principals.of(context.peer());
@@ -157,9 +158,11 @@ Result<Caller> ControlService::admit(const grpc::ServerContextBase& context, std
   return caller;
 }
 
-void ControlService::note_end(const Caller& caller, std::string_view call, const Result<void>& outcome) const {
+void ControlService::note_end(const Caller& caller, std::string_view call, const Result<void>& outcome,
+                              const AccessObject& object) const {
   const Operation& operation = control_operation(call);
-  if (ports_.checks.call_ended && operation.effect == Effect::act) ports_.checks.call_ended(caller, operation, outcome);
+  if (ports_.checks.call_ended && operation.effect == Effect::act)
+    ports_.checks.call_ended(caller, operation, object, outcome);
 }
 
 Result<std::shared_ptr<Gateway>> ControlService::gateway_for(const grpc::ServerContextBase& context,
@@ -202,6 +205,8 @@ void ControlService::submit(const std::shared_ptr<Gateway>& gateway, const Calle
                             std::function<void(const Outcome&)> reply) {
   if (command.id().size() > kCommandIdMax)
     return reply(refused(command.id(), {Errc::invalid, "the id of a command has at most 1024 bytes"}));
+  if (is_status_query(command))  // commands.proto offers these to programs; no rule applies to reading
+    return gateway->submit_then(complete(*gateway, std::move(command)), caller, std::move(reply));
   if (action_of(command).empty())
     return reply(refused(command.id(), {Errc::invalid, "this command cannot be given from here"}));
   if (ports_.on_answer) {

@@ -8,6 +8,7 @@
 #include <atomic>
 #include <functional>
 #include <memory>
+#include <optional>
 
 #include "actors/ports/gateway.h"
 #include "actors/ports/log_audit.h"
@@ -23,6 +24,8 @@
 namespace skein {
 
 class ImageStore;
+
+std::optional<Moment> moment_of(const control::Moment& at);  // nullopt: now
 
 // Commands are answered by SubmitCall and SubmitStream, so that many wait without a thread each.
 using AsyncControlService =
@@ -100,6 +103,10 @@ class ControlService final : public AsyncControlService {
   grpc::Status Prove(grpc::ServerContext* context, const control::ProveRequest* request, Claim* reply) override;
   grpc::Status PlanErasure(grpc::ServerContext* context, const EraseRequest* request, EraseReport* reply) override;
   grpc::Status Erase(grpc::ServerContext* context, const EraseRequest* request, EraseReport* reply) override;
+  grpc::Status Survey(grpc::ServerContext* context, const control::SurveyRequest* request,
+                      control::SurveyReply* reply) override;
+  grpc::Status Recover(grpc::ServerContext* context, const control::RecoverRequest* request,
+                       control::RecoverReply* reply) override;
 
  private:
   // `call`: the name of the call's row. These are the only ways to the caller, the cluster and the audit.
@@ -107,7 +114,8 @@ class ControlService final : public AsyncControlService {
                        const AccessObject& object = {}) const;
   Result<std::shared_ptr<Gateway>> gateway_for(const grpc::ServerContextBase& context, std::string_view call) const;
   Result<std::shared_ptr<LogAudit>> audit_for(const grpc::ServerContextBase& context, std::string_view call) const;
-  void note_end(const Caller& caller, std::string_view call, const Result<void>& outcome) const;
+  void note_end(const Caller& caller, std::string_view call, const Result<void>& outcome,
+                const AccessObject& object = {}) const;
   // Both end early if the caller goes. `progress` may be empty.
   using ShowProgress = std::function<void(const LogProgress&)>;
   Result<control::VerifyReport> verify(const grpc::ServerContext& context, std::string call,

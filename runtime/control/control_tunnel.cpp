@@ -77,7 +77,7 @@ AccessChecks without_way_around_plugins(AccessChecks checks, std::function<bool(
     const Refusal why{Errc::forbidden,
                       "this daemon has authorization plugins, which cannot judge this command of skein: use docker, or "
                       "run skein as root on that node"};
-    note(caller, operation, why);
+    note(caller, operation, object, why);
     return why;
   };
   return checks;

@@ -10,6 +10,7 @@
 #include "runtime/control/control_service.h"
 #include "runtime/grpc/status.h"
 #include "runtime/history/revert/revert_request.h"
+#include "runtime/query/leader_status.h"
 
 namespace skein {
 namespace {
@@ -64,15 +65,6 @@ Result<std::uint64_t> begun_before(Gateway& gateway, const std::string& id) {
   return invalid("the id " + id + " was used for another command");
 }
 
-Result<VolumeStatusList> volume_status_for_revert(Gateway& gateway, const Caller& caller, const std::string& id) {
-  Command command;
-  command.set_id(id);
-  command.mutable_read_volume_status();
-  const Outcome outcome = gateway.submit(std::move(command), caller);
-  if (outcome.code() != 0) return Refusal{static_cast<Errc>(outcome.code()), outcome.text()};
-  return outcome.volume_status();
-}
-
 }  // namespace
 
 // A repeated request with the same id follows the revert that the first one has begun.
@@ -97,7 +89,7 @@ grpc::Status ControlService::Revert(grpc::ServerContext* context, const RevertRe
       return allowed;
     };
     const auto locate = [&](const std::vector<std::string>& images) { return locate_images(*gateway, images); };
-    const auto statuses = [&] { return volume_status_for_revert(*gateway, *caller, random_id(ports_.rng)); };
+    const auto statuses = [&] { return query_volume_status(*gateway); };
     Result<PreparedRevert> prepared = prepare_revert({*gateway, may, locate, ports_.find_in_registry, statuses}, asked);
     if (!prepared) return to_status(prepared.refusal());
     revert = *std::move(prepared);

@@ -4,27 +4,16 @@
 
 #include <algorithm>
 #include <chrono>
-#include <memory>
 #include <optional>
 #include <utility>
 
 #include "events/domain/problems.h"
-#include "runtime/system/queue.h"
+#include "runtime/query/leader_status.h"
 
 namespace skein {
 namespace {
 
 constexpr std::chrono::seconds kProblemsWait{3};
-
-std::optional<Outcome> ask_leader_about_problems(Gateway& gateway) {
-  if (gateway.leader_id().empty()) return std::nullopt;
-  Command command;
-  command.mutable_read_problems();
-  const auto answers = std::make_shared<Queue<Outcome>>(1);
-  gateway.submit_then(std::move(command), Caller{"skein", ""},
-                      [answers](const Outcome& outcome) { answers->try_push(outcome); });
-  return answers->pop(std::chrono::steady_clock::now() + kProblemsWait);
-}
 
 std::string hostname_or_id(const View& view, const std::string& node_id) {
   const NodePtr node = view.node(node_id);
@@ -72,15 +61,15 @@ ClusterStatus logged_status(const View& view) {
 }
 
 ClusterStatus read_status(Gateway& gateway) {
-  const std::optional<Outcome> outcome = ask_leader_about_problems(gateway);
+  const Result<ProblemList> live = query_problems(gateway, kProblemsWait);
   const std::vector<ManagerSeen> managers = gateway.managers();
   const std::string own_id = gateway.node_id();
   ClusterStatus status;
   gateway.read([&](const View& view) {
     status.index = view.index();
     status.at = view.time();
-    if (outcome && outcome->code() == 0) {
-      status.problems = {outcome->problems().problems().begin(), outcome->problems().problems().end()};
+    if (live) {
+      status.problems = {live->problems().begin(), live->problems().end()};
       return;
     }
     status.problems = view.problems();
@@ -92,11 +81,12 @@ ClusterStatus read_status(Gateway& gateway) {
   return status;
 }
 
-Result<ClusterStatus> read_status_at(Gateway& gateway, Moment moment) {
+Result<ClusterStatus> read_status_at(Gateway& gateway, const std::optional<Moment>& moment) {
+  if (!moment) return read_status(gateway);
   ClusterStatus status;
-  const Result<void> read = gateway.read_at(moment, [&](const View& view) { status = logged_status(view); });
+  const Result<void> read = gateway.read_at(*moment, [&](const View& view) { status = logged_status(view); });
   if (!read) return read.refusal();
-  if (const auto* time = std::get_if<WallTime>(&moment)) status.at = *time;
+  if (const auto* time = std::get_if<WallTime>(&*moment)) status.at = *time;
   return status;
 }
 

@@ -3,6 +3,7 @@
 // The present comes from the leader's memory, the past from the log; neither scans tasks. Without a leader, the answer
 // is what the log last said, and the problem "no-leader". Threads: any but an actor's.
 #pragma once
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,8 +20,8 @@ struct ClusterStatus {
 };
 
 ClusterStatus read_status(Gateway& gateway);
-// Problems that were logged by then. Refused: as Gateway::read_at().
-Result<ClusterStatus> read_status_at(Gateway& gateway, Moment moment);
+// Problems that were logged by then; nullopt: read_status(). Refused: as Gateway::read_at().
+Result<ClusterStatus> read_status_at(Gateway& gateway, const std::optional<Moment>& moment);
 // The same for a caller that has the View of that moment.
 ClusterStatus logged_status(const View& view);
 

@@ -98,4 +98,42 @@ ClusterUsage read_cluster_usage(Gateway& gateway, const UsageRequest& request, c
   return all;
 }
 
+Result<ClusterUsage> read_usage_of(Gateway& gateway, const std::string& service, const std::string& node,
+                                   std::uint64_t seconds) {
+  if (seconds > usage::kCoarseSpanNs / kSecondNs) return invalid("nodes keep their figures for 24 hours");
+  Result<ServicePtr> of_service = ServicePtr{};
+  Result<NodePtr> of_node = NodePtr{};
+  gateway.read([&](const View& view) {
+    if (!service.empty()) of_service = view.find_service(service);
+    if (!node.empty()) of_node = view.find_node(node);
+  });
+  if (!of_service) return of_service.refusal();
+  if (!of_node) return of_node.refusal();
+  UsageRequest request;
+  request.set_node(true);
+  request.set_tasks(true);
+  request.set_span_ns(static_cast<std::int64_t>(seconds) * kSecondNs);
+  if (*of_service) request.set_service_id((*of_service)->id());
+  return read_cluster_usage(gateway, request, *of_node ? (*of_node)->id() : std::string{});
+}
+
+std::map<std::string, ServiceUsage> usage_of_services(const ClusterUsage& usage) {
+  std::map<std::string, ServiceUsage> services;
+  for (const NodeUsage& node : usage.nodes())
+    for (const TaskUsage& task : node.tasks()) {
+      if (task.service_id().empty()) continue;
+      auto& [name, tasks, sum] = services[task.service_id()];
+      const UsageFigures& more = task.figures();
+      name = task.service_name();
+      ++tasks;
+      sum.set_cpu_cores(sum.cpu_cores() + more.cpu_cores());
+      sum.set_memory_bytes(sum.memory_bytes() + more.memory_bytes());
+      sum.set_received_bytes_per_second(sum.received_bytes_per_second() + more.received_bytes_per_second());
+      sum.set_sent_bytes_per_second(sum.sent_bytes_per_second() + more.sent_bytes_per_second());
+      sum.set_read_bytes_per_second(sum.read_bytes_per_second() + more.read_bytes_per_second());
+      sum.set_written_bytes_per_second(sum.written_bytes_per_second() + more.written_bytes_per_second());
+    }
+  return services;
+}
+
 }  // namespace skein

@@ -4,6 +4,7 @@
 // Threads: any but an actor's; blocks until all nodes have answered, or for `wait`.
 #pragma once
 #include <chrono>
+#include <map>
 #include <string>
 
 #include "actors/ports/gateway.h"
@@ -16,5 +17,15 @@ inline constexpr std::chrono::milliseconds kUsageWait{3000};
 // `node_id`: only this node; empty: all, or for a task that the cluster knows, its node.
 ClusterUsage read_cluster_usage(Gateway& gateway, const UsageRequest& request, const std::string& node_id = {},
                                 std::chrono::milliseconds wait = kUsageWait);
+// The figures of nodes and tasks, with a series of `seconds`. `service` and `node` as typed; empty: all.
+Result<ClusterUsage> read_usage_of(Gateway& gateway, const std::string& service, const std::string& node,
+                                   std::uint64_t seconds);
+
+struct ServiceUsage {
+  std::string name;
+  std::uint64_t tasks = 0;
+  UsageFigures figures;  // their sums, without limits and processes
+};
+std::map<std::string, ServiceUsage> usage_of_services(const ClusterUsage& usage);  // by id
 
 }  // namespace skein

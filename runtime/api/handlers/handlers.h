@@ -17,8 +17,6 @@ using ApiHandlers = std::vector<Handler<ApiContext>>;
 
 ApiHandlers system_handlers();
 ApiHandlers swarm_handlers();
-ApiHandlers backup_handlers();  // /skein/v1/backup, /skein/v1/restore
-ApiHandlers access_handlers();  // /skein/v1/access
 ApiHandlers node_handlers();
 ApiHandlers service_handlers();
 ApiHandlers task_handlers();
@@ -28,8 +26,6 @@ ApiHandlers certificate_handlers();
 ApiHandlers status_handlers();  // skein status, skein top
 ApiHandlers image_handlers();
 ApiHandlers image_removal_handlers();
-ApiHandlers image_location_handlers();  // which nodes have an image
-ApiHandlers tag_handlers();             // of moments
 ApiHandlers image_upload_handlers();
 ApiHandlers image_download_handlers();  // docker save, push
 ApiHandlers container_handlers();
@@ -48,17 +44,13 @@ ApiHandlers event_handlers();
 ApiHandlers refusal_handlers();  // what Docker has and this does not; last
 
 // In the order in which they are tried.
-inline constexpr std::array kHandlerGroups{system_handlers,         swarm_handlers,          backup_handlers,
-                                           access_handlers,         node_handlers,           log_handlers,
-                                           service_handlers,        task_handlers,           network_handlers,
-                                           file_handlers,           image_upload_handlers,   image_handlers,
-                                           image_removal_handlers,  container_handlers,      standalone_handlers,
-                                           live_handlers,           exec_handlers,           attach_handlers,
-                                           copy_handlers,           volume_handlers,         plugin_handlers,
-                                           event_handlers,          change_handlers,         build_handlers,
-                                           image_download_handlers, image_location_handlers, tag_handlers,
-                                           certificate_handlers,    port_handlers,           status_handlers,
-                                           refusal_handlers};
+inline constexpr std::array kHandlerGroups{
+    system_handlers,        swarm_handlers,     node_handlers,           log_handlers,          service_handlers,
+    task_handlers,          network_handlers,   file_handlers,           image_upload_handlers, image_handlers,
+    image_removal_handlers, container_handlers, standalone_handlers,     live_handlers,         exec_handlers,
+    attach_handlers,        copy_handlers,      volume_handlers,         plugin_handlers,       event_handlers,
+    change_handlers,        build_handlers,     image_download_handlers, certificate_handlers,  port_handlers,
+    status_handlers,        refusal_handlers};
 
 // Local or of the swarm; by id, name or prefix of an id.
 Result<AccessObject> find_network_object(const ApiContext& context, const std::string& typed);

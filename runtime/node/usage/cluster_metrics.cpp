@@ -14,7 +14,7 @@
 #include "runtime/node/gauge_families.h"
 #include "runtime/query/cluster_status.h"
 #include "runtime/query/joins.h"
-#include "runtime/system/queue.h"
+#include "runtime/query/leader_status.h"
 
 namespace skein {
 namespace {
@@ -54,20 +54,10 @@ void add_service_metrics(const CountedService& service, GaugeFamilies& out) {
           update.started_at_ns() / kSecondNs);
 }
 
-std::optional<RouteStatus> route_status_for_metrics(Gateway& gateway) {
-  if (gateway.leader_id().empty()) return std::nullopt;
-  Command command;
-  command.mutable_read_route_status();
-  const auto answers = std::make_shared<Queue<Outcome>>(1);
-  gateway.submit_then(std::move(command), Caller{"skein", ""},
-                      [answers](const Outcome& outcome) { answers->try_push(outcome); });
-  const std::optional<Outcome> outcome = answers->pop(std::chrono::steady_clock::now() + kRouteMetricsWait);
-  return outcome && outcome->code() == 0 ? std::optional{outcome->route_status()} : std::nullopt;
-}
-
 void add_route_metrics(Gateway& gateway, const std::vector<CountedService>& services, GaugeFamilies& out) {
   const auto is_routed = [](const CountedService& each) { return route::has_routes(each.state->spec()); };
-  const auto status = std::ranges::any_of(services, is_routed) ? route_status_for_metrics(gateway) : std::nullopt;
+  if (std::ranges::none_of(services, is_routed)) return;
+  const Result<RouteStatus> status = query_route_status(gateway, kRouteMetricsWait);
   if (!status) return;
   for (const EntryStatus& entry : status->entries())
     out.add("skein_entry_node_serving", "Whether the entry node serves the routes",

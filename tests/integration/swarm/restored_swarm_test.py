@@ -221,7 +221,6 @@ class RestoredSwarmTest(unittest.TestCase):
             self.assertNotIn(own.read().strip(), said + one.log() + one.skein("log", "tail", "--format", "json"))
             self.assertNotIn(b"PRIVATE KEY", sealed.read())
             other.write(b"the-key-of-somebody-else\n")
-        self.assertEqual(one.http("POST", "/skein/v1/backup?file=" + file + "3")[0], 400)
         one.docker("swarm", "leave", "--force")
         for flags in ((), ("--key-file", wrong)):
             one.skein("restore", "--replace", *flags, file, status=1)

@@ -6,6 +6,7 @@
 #include <array>
 #include <functional>
 
+#include "events/domain/status_query.h"
 #include "events/proto/control.pb.h"
 #include "runtime/api/control_operations.h"
 #include "runtime/event_stream/stream_api.h"
@@ -166,7 +167,7 @@ TEST(ControlOperationsTest, EveryCallAndEveryCommandOfClientsHasARow) {
     Command command;
     command.GetReflection()->MutableMessage(&command, bodies->field(i));
     const bool is_internal = command.has_found_cluster() || command.has_log_access() || command.has_begin_revert() ||
-                             command.has_erase_values() || command.has_finish_erasure();
+                             command.has_erase_values() || command.has_finish_erasure() || is_status_query(command);
     EXPECT_EQ(action_of(command).empty(), is_internal) << bodies->field(i)->name();
   }
 }

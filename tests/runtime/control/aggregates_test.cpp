@@ -8,6 +8,7 @@
 #include <set>
 
 #include "events/base/ascii.h"
+#include "events/domain/status_query.h"
 #include "events/proto/history.pb.h"
 #include "events/store/log_level.h"
 #include "runtime/api/control_operations.h"
@@ -68,7 +69,7 @@ TEST(Aggregates, EveryCommandHasOneRowAndAnAction) {
         << body->full_name() << " must be in the `commands` of one row in " << kRowsFile;
     const auto command = with_body<Command>(body);
     const bool is_internal = command.has_found_cluster() || command.has_begin_revert() || command.has_log_access() ||
-                             command.has_erase_values() || command.has_finish_erasure();
+                             command.has_erase_values() || command.has_finish_erasure() || is_status_query(command);
     EXPECT_EQ(action_of(command).empty(), is_internal)
         << body->full_name() << " needs a row in runtime/api/control_operations.cpp";
   }

@@ -36,34 +36,16 @@ std::filesystem::path control_socket(const std::string& typed) {
   return std::filesystem::absolute(typed);
 }
 
-// Takes what a stream gives until it ends or `take` has had enough.
-template <class Message>
-grpc::Status drain(grpc::ClientContext& context, grpc::ClientReader<Message>& reader,
-                   const std::function<bool(const Message&)>& take) {
-  Message message;
-  while (reader.Read(&message)) {
-    if (take(message)) continue;
-    context.TryCancel();
-    while (reader.Read(&message)) {
-    }
-    static_cast<void>(reader.Finish());
-    return grpc::Status::OK;
-  }
-  return reader.Finish();
-}
+using Stub = control::Control::Stub;
+template <class Request, class Reply>
+using UnaryCall = grpc::Status (Stub::*)(grpc::ClientContext*, const Request&, Reply*);
+template <class Request, class Message>
+using StreamCall = std::unique_ptr<grpc::ClientReader<Message>> (Stub::*)(grpc::ClientContext*, const Request&);
 
-// The last message has the report, those before it the progress.
-template <class Message, class Report>
-grpc::Status follow(grpc::ClientContext& context, grpc::ClientReader<Message>& reader,
-                    const ControlClient::ShowProgress& progress, Report& report) {
-  return drain<Message>(context, reader, [&](const Message& message) {
-    if (message.has_report()) {
-      report = message.report();
-    } else {
-      progress({message.stage(), message.done(), message.total()});
-    }
-    return true;
-  });
+control::SubmitRequest submission_of(Command command) {
+  control::SubmitRequest request;
+  *request.mutable_command() = std::move(command);
+  return request;
 }
 
 }  // namespace
@@ -76,19 +58,61 @@ struct ControlClient::State {
     // A refusal of the daemon's own says more; without one, nobody was there to refuse.
     if (!status.error_details().empty()) return to_refusal(status);
     if (status.error_code() == grpc::StatusCode::UNAVAILABLE) return no_answer_at(host);
+    if (status.error_code() == grpc::StatusCode::UNIMPLEMENTED)
+      return {Errc::unimplemented, "this command needs a newer skeind: upgrade it, or use the skein of its release"};
     return status.error_code() == grpc::StatusCode::CANCELLED ? cut_off_at(host) : to_refusal(status);
   }
-  Result<void> result(const grpc::Status& status) const {
+
+  template <class Request, class Reply>
+  Result<Reply> call(UnaryCall<Request, Reply> method, const Request& request) const {
+    grpc::ClientContext context;
+    add_reason(context);
+    Reply reply;
+    const grpc::Status status = (*stub.*method)(&context, request, &reply);
     if (!status.ok()) return refusal(status);
+    return reply;
+  }
+
+  // Takes what a stream gives until it ends or `take` returns false.
+  template <class Request, class Message>
+  Result<void> drain(StreamCall<Request, Message> method, const Request& request, const auto& take) const {
+    grpc::ClientContext context;
+    add_reason(context);
+    const auto reader = (*stub.*method)(&context, request);
+    Message message;
+    bool wants_more = true;
+    while (reader->Read(&message)) {
+      if (!wants_more) continue;
+      wants_more = take(message);
+      if (!wants_more) context.TryCancel();
+    }
+    const grpc::Status status = reader->Finish();
+    if (wants_more && !status.ok()) return refusal(status);
     return {};
   }
 
-  Result<ChangeReport> changes(grpc::ClientContext& context, grpc::ClientReader<ChangeReport>& reader) const {
-    ChangeReport whole;
-    const auto take = [&whole](const ChangeReport& page) { return whole.MergeFrom(page), true; };
-    const grpc::Status status = drain<ChangeReport>(context, reader, take);
-    if (!status.ok()) return refusal(status);
+  template <class Request, class Message>
+  Result<Message> merged(StreamCall<Request, Message> method, const Request& request) const {
+    Message whole;
+    const auto take = [&whole](const Message& page) { return whole.MergeFrom(page), true; };
+    if (auto done = drain(method, request, take); !done) return done.refusal();
     return whole;
+  }
+
+  // The last message has the report, those before it the progress.
+  template <class Report, class Request, class Message>
+  Result<Report> follow(StreamCall<Request, Message> method, const Request& request,
+                        const ShowProgress& progress) const {
+    Report report;
+    const auto take = [&](const Message& message) {
+      if (message.has_report())
+        report = message.report();
+      else if (progress)
+        progress({message.stage(), message.done(), message.total()});
+      return true;
+    };
+    if (auto done = drain(method, request, take); !done) return done.refusal();
+    return report;
   }
 
   void add_reason(grpc::ClientContext& context) const {
@@ -96,7 +120,7 @@ struct ControlClient::State {
   }
 
   const std::string host;
-  const std::unique_ptr<control::Control::Stub> stub;
+  const std::unique_ptr<Stub> stub;
   std::string reason;
 };
 
@@ -119,38 +143,36 @@ std::unique_ptr<ControlClient> ControlClient::over(int connected_fd) {
 }
 
 Result<Outcome> ControlClient::submit(Command command) {
-  grpc::ClientContext context;
-  state_->add_reason(context);
-  control::SubmitRequest request;
-  *request.mutable_command() = std::move(command);
-  Outcome outcome;
-  const grpc::Status status = state_->stub->Submit(&context, request, &outcome);
-  if (!status.ok()) return state_->refusal(status);
-  if (outcome.code() != 0) return refusal_in(outcome);
+  Result<Outcome> outcome = state_->call(&Stub::Submit, submission_of(std::move(command)));
+  if (outcome && outcome->code() != 0) return refusal_in(*outcome);
   return outcome;
 }
 
 Result<control::Answer> ControlClient::ask(const control::Question& question) {
-  grpc::ClientContext context;
-  control::Answer whole;
-  const auto reader = state_->stub->Query(&context, question);
-  const grpc::Status status = drain<control::Answer>(context, *reader, [&](const control::Answer& page) {
-    whole.MergeFrom(page);
-    return true;
-  });
-  if (!status.ok()) return state_->refusal(status);
-  return whole;
+  return state_->merged(&Stub::Query, question);
+}
+
+Result<control::SurveyReply> ControlClient::survey(control::SurveyRequest::Subject subject,
+                                                   control::SurveyRequest request) {
+  request.set_subject(subject);
+  return state_->call(&Stub::Survey, request);
+}
+
+Result<control::SurveyReply> ControlClient::survey_at(control::SurveyRequest::Subject subject,
+                                                      const control::Moment& at) {
+  control::SurveyRequest request;
+  *request.mutable_at() = at;
+  return survey(subject, std::move(request));
+}
+
+Result<control::RecoverReply> ControlClient::recover(const control::RecoverRequest& request) {
+  return state_->call(&Stub::Recover, request);
 }
 
 Result<Snapshot> ControlClient::copy_state(const control::Moment& at) {
-  grpc::ClientContext context;
   std::string bytes;
-  const auto reader = state_->stub->CopyState(&context, at);
-  const grpc::Status status = drain<control::StatePart>(context, *reader, [&](const control::StatePart& part) {
-    bytes += part.bytes();
-    return true;
-  });
-  if (!status.ok()) return state_->refusal(status);
+  const auto take = [&bytes](const control::StatePart& part) { return bytes += part.bytes(), true; };
+  if (auto done = state_->drain(&Stub::CopyState, at, take); !done) return done.refusal();
   Snapshot state;
   if (!state.ParseFromString(bytes)) return Refusal{Errc::fault, "cannot read the state that the daemon sent"};
   return state;
@@ -158,155 +180,83 @@ Result<Snapshot> ControlClient::copy_state(const control::Moment& at) {
 
 Result<void> ControlClient::subscribe(const control::SubscribeRequest& request,
                                       const std::function<bool(const control::RecordBatch&)>& take) {
-  grpc::ClientContext context;
-  const auto reader = state_->stub->Subscribe(&context, request);
-  return state_->result(drain<control::RecordBatch>(context, *reader, take));
+  return state_->drain(&Stub::Subscribe, request, take);
 }
 
 Result<control::VerifyReport> ControlClient::verify(const control::VerifyRequest& request,
                                                     const ShowProgress& progress) {
-  control::VerifyReport report;
-  grpc::ClientContext context;
-  const grpc::Status status =
-      progress ? follow(context, *state_->stub->VerifyWithProgress(&context, request), progress, report)
-               : state_->stub->Verify(&context, request, &report);
-  if (!status.ok()) return state_->refusal(status);
-  return report;
+  return state_->follow<control::VerifyReport>(&Stub::VerifyWithProgress, request, progress);
 }
 
 Result<control::ReplayReport> ControlClient::replay(const ShowProgress& progress) {
-  control::ReplayReport report;
-  grpc::ClientContext context;
-  const grpc::Status status = progress
-                                  ? follow(context, *state_->stub->ReplayWithProgress(&context, {}), progress, report)
-                                  : state_->stub->Replay(&context, {}, &report);
-  if (!status.ok()) return state_->refusal(status);
-  return report;
+  return state_->follow<control::ReplayReport>(&Stub::ReplayWithProgress, control::ReplayRequest{}, progress);
 }
 
-Result<control::SignedHead> ControlClient::sign_head() {
-  grpc::ClientContext context;
-  control::SignedHead head;
-  const grpc::Status status = state_->stub->SignHead(&context, {}, &head);
-  if (!status.ok()) return state_->refusal(status);
-  return head;
-}
+Result<control::SignedHead> ControlClient::sign_head() { return state_->call(&Stub::SignHead, {}); }
 
-Result<Claim> ControlClient::prove(const control::ProveRequest& request) {
-  grpc::ClientContext context;
-  Claim claim;
-  const grpc::Status status = state_->stub->Prove(&context, request, &claim);
-  if (!status.ok()) return state_->refusal(status);
-  return claim;
-}
+Result<Claim> ControlClient::prove(const control::ProveRequest& request) { return state_->call(&Stub::Prove, request); }
 
 Result<PinnedImage> ControlClient::pin_image(const Command& command) {
-  grpc::ClientContext context;
-  control::SubmitRequest request;
-  *request.mutable_command() = command;
-  PinnedImage pinned;
-  const grpc::Status status = state_->stub->PinImage(&context, request, &pinned);
-  if (!status.ok()) return state_->refusal(status);
-  return pinned;
+  return state_->call(&Stub::PinImage, submission_of(command));
 }
 
 Result<void> ControlClient::check_rules(const Command& command) {
-  grpc::ClientContext context;
-  control::SubmitRequest request;
-  *request.mutable_command() = command;
-  Outcome outcome;
-  const grpc::Status status = state_->stub->CheckRules(&context, request, &outcome);
-  if (status.error_code() == grpc::StatusCode::UNIMPLEMENTED) return {};  // a daemon of the previous release
-  if (!status.ok()) return state_->refusal(status);
-  if (outcome.code() == 0) return {};
-  return refusal_in(outcome);
+  const Result<Outcome> outcome = state_->call(&Stub::CheckRules, submission_of(command));
+  if (!outcome && outcome.refusal().code == Errc::unimplemented) return {};  // a daemon of the previous release
+  if (!outcome) return outcome.refusal();
+  return outcome->code() == 0 ? Result<void>{} : refusal_in(*outcome);
 }
 
 Result<WhyReport> ControlClient::why(const control::WhyRequest& request) {
-  grpc::ClientContext context;
-  WhyReport report;
-  const auto reader = state_->stub->Why(&context, request);
-  const grpc::Status status = drain<control::WhySteps>(context, *reader, [&](const control::WhySteps& page) {
-    if (!page.id().empty()) report.id = page.id();
-    if (!page.name().empty()) report.name = page.name();
-    if (page.has_explanation()) report.explanation = page.explanation();
-    report.cut_short = report.cut_short || page.cut_short();
-    report.steps.insert(report.steps.end(), page.steps().begin(), page.steps().end());
-    return true;
-  });
-  if (!status.ok()) return state_->refusal(status);
-  return report;
+  const Result<control::WhySteps> whole = state_->merged(&Stub::Why, request);
+  if (!whole) return whole.refusal();
+  return WhyReport{whole->id(),
+                   whole->name(),
+                   {whole->steps().begin(), whole->steps().end()},
+                   whole->cut_short(),
+                   whole->explanation()};
 }
 
 Result<ChangeReport> ControlClient::diff(const control::DiffRequest& request) {
-  grpc::ClientContext context;
-  return state_->changes(context, *state_->stub->Diff(&context, request));
+  return state_->merged(&Stub::Diff, request);
 }
 
 Result<ChangeReport> ControlClient::service_history(const control::ServiceHistoryRequest& request) {
-  grpc::ClientContext context;
-  return state_->changes(context, *state_->stub->ServiceHistory(&context, request));
+  return state_->merged(&Stub::ServiceHistory, request);
 }
 
 Result<ChangeReport> ControlClient::changed_fields(const control::ChangedFieldsRequest& request) {
-  grpc::ClientContext context;
-  return state_->changes(context, *state_->stub->ChangedFields(&context, request));
+  return state_->merged(&Stub::ChangedFields, request);
 }
 
 Result<void> ControlClient::revert(const RevertRequest& request, const std::function<bool(const RevertReply&)>& take) {
-  grpc::ClientContext context;
-  state_->add_reason(context);
-  const auto reader = state_->stub->Revert(&context, request);
-  return state_->result(drain<RevertReply>(context, *reader, take));
+  return state_->drain(&Stub::Revert, request, take);
 }
 
 Result<EraseReport> ControlClient::plan_erasure(const EraseRequest& request) {
-  grpc::ClientContext context;
-  EraseReport report;
-  const grpc::Status status = state_->stub->PlanErasure(&context, request, &report);
-  if (!status.ok()) return state_->refusal(status);
-  return report;
+  return state_->call(&Stub::PlanErasure, request);
 }
 
-Result<EraseReport> ControlClient::erase(const EraseRequest& request) {
-  grpc::ClientContext context;
-  state_->add_reason(context);
-  EraseReport report;
-  const grpc::Status status = state_->stub->Erase(&context, request, &report);
-  if (!status.ok()) return state_->refusal(status);
-  return report;
-}
+Result<EraseReport> ControlClient::erase(const EraseRequest& request) { return state_->call(&Stub::Erase, request); }
 
 Result<std::string> ControlClient::swarm_init(const control::SwarmInitRequest& request) {
-  grpc::ClientContext context;
-  state_->add_reason(context);
-  control::SwarmInitReply reply;
-  const grpc::Status status = state_->stub->SwarmInit(&context, request, &reply);
-  if (!status.ok()) return state_->refusal(status);
-  return reply.node_id();
+  const auto reply = state_->call(&Stub::SwarmInit, request);
+  if (!reply) return reply.refusal();
+  return reply->node_id();
 }
 
 Result<void> ControlClient::swarm_leave(bool force) {
-  grpc::ClientContext context;
   control::SwarmLeaveRequest request;
   request.set_force(force);
-  control::SwarmLeaveReply reply;
-  return state_->result(state_->stub->SwarmLeave(&context, request, &reply));
+  const auto reply = state_->call(&Stub::SwarmLeave, request);
+  return reply ? Result<void>{} : reply.refusal();
 }
 
-Result<control::NodeStateReply> ControlClient::node_state() {
-  grpc::ClientContext context;
-  control::NodeStateReply reply;
-  const grpc::Status status = state_->stub->NodeState(&context, {}, &reply);
-  if (!status.ok()) return state_->refusal(status);
-  return reply;
-}
+Result<control::NodeStateReply> ControlClient::node_state() { return state_->call(&Stub::NodeState, {}); }
 
 Result<void> ControlClient::task_logs(const control::LogsRequest& request,
                                       const std::function<bool(const control::LogBatch&)>& take) {
-  grpc::ClientContext context;
-  const auto reader = state_->stub->TaskLogs(&context, request);
-  return state_->result(drain<control::LogBatch>(context, *reader, take));
+  return state_->drain(&Stub::TaskLogs, request, take);
 }
 
 }  // namespace skein::cli

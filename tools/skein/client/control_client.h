@@ -31,10 +31,13 @@ class ControlClient {
   static std::unique_ptr<ControlClient> over(int connected_fd);
   ~ControlClient();
 
-  void set_reason(std::string reason);  // of the commands from now on
+  void set_reason(std::string reason);  // of the calls from now on
 
   Result<Outcome> submit(Command command);
   Result<control::Answer> ask(const control::Question& question);
+  Result<control::SurveyReply> survey(control::SurveyRequest::Subject subject, control::SurveyRequest request = {});
+  Result<control::SurveyReply> survey_at(control::SurveyRequest::Subject subject, const control::Moment& at);
+  Result<control::RecoverReply> recover(const control::RecoverRequest& request);
   Result<Snapshot> copy_state(const control::Moment& at);
   Result<void> subscribe(const control::SubscribeRequest& request,
                          const std::function<bool(const control::RecordBatch&)>& take);

@@ -78,7 +78,6 @@ using HeaderLines = std::unique_ptr<curl_slist, Cleanup>;
 HeaderLines headers_of(const EngineClient::Call& call, const std::string& reason) {
   curl_slist* list = ::curl_slist_append(nullptr, ("Content-Type: " + call.content_type).c_str());
   if (!call.registry_auth.empty()) list = ::curl_slist_append(list, ("X-Registry-Auth: " + call.registry_auth).c_str());
-  if (!call.backup_key.empty()) list = ::curl_slist_append(list, ("Skein-Backup-Key: " + call.backup_key).c_str());
   if (call.as_reader) list = ::curl_slist_append(list, "Skein-Values: hidden");
   if (!reason.empty()) list = ::curl_slist_append(list, ("Skein-Reason: " + reason).c_str());
   return HeaderLines{list};

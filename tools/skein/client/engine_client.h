@@ -35,7 +35,6 @@ class EngineClient {
     bool as_reader = false;       // without the values that may be passwords, if the cluster hides them
     // Not 0: `take` gets all bytes that have arrived at once, up to about this many, instead of each chunk alone.
     std::size_t gathered_bytes = 0;
-    std::string backup_key{};  // Skein-Backup-Key; secret
   };
   using Take = std::function<bool(std::string_view bytes)>;
 

@@ -1,20 +1,24 @@
 // access: tokens by which others may read console, catalog and metrics.
-#include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
 #include <memory>
 #include <ostream>
+#include <set>
 
-#include "events/base/text_encoding.h"
+#include "events/base/ids.h"
 #include "events/domain/access.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/event_stream/moment.h"
+#include "runtime/system/system_ports.h"
+#include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/flags/typed_words.h"
-#include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {
 namespace {
+
+constexpr std::int64_t kTokenSeconds = std::int64_t{90} * 86'400;
+constexpr std::int64_t kTokenSecondsMax = std::int64_t{100} * 366 * 86'400;
 
 struct TokenFlags {
   std::string name, expires;
@@ -22,31 +26,34 @@ struct TokenFlags {
   bool read_only = false;
 };
 
-Result<Json> remove_token(Session& session, const std::string& name) {
-  return session.engine().ask({.method = "DELETE", .path = "/skein/v1/access/" + percent_encode(name)});
-}
-
+// The token is made here; the cluster gets only its digest.
 int create_token(Session& session, const TokenFlags& flags) {
   if (!flags.read_only) return session.misuse("a token can only allow reading: give --read-only");
-  Json wanted{{"Name", flags.name}, {"ReadOnly", true}};
-  for (const std::string& scope : flags.scopes) {
-    if (!access::scope_named(scope)) return session.misuse("invalid --scope: use catalog, metrics, console or output");
-    wanted["Scopes"].push_back(scope);
+  std::set<access::Scope> scopes;
+  for (const std::string& name : flags.scopes) {
+    const std::optional<access::Scope> scope = access::scope_named(name);
+    if (!scope) return session.misuse("invalid --scope: use catalog, metrics, console or output");
+    scopes.insert(*scope);
   }
-  if (flags.expires == "never") {
-    wanted["ExpiresAfterSeconds"] = 0;
-  } else if (!flags.expires.empty()) {
-    const auto seconds = parse_lifetime(flags.expires, session.console.now());
-    if (!seconds) return session.misuse("invalid --expires: " + seconds.refusal().text);
-    wanted["ExpiresAfterSeconds"] = *seconds;
-  }
-  const auto made = session.engine().post("/skein/v1/access", wanted);
-  if (!made) return session.fail(made.refusal());
-  if (!flags.scopes.empty() && !made->contains("Scopes")) {  // a daemon of the previous release has ignored them
-    if (const auto gone = remove_token(session, flags.name); !gone) return session.fail(gone.refusal());
-    return session.complain("--scope needs a newer version of skeind; no token was created");
-  }
-  session.console.out << go_text(made->at("Token")) << '\n';
+  if (scopes.empty()) scopes.insert(access::kDefaultScopes.begin(), access::kDefaultScopes.end());
+  if (scopes.contains(AccessToken::OUTPUT)) scopes.insert(AccessToken::CONSOLE);  // which shows the output
+  Result<std::int64_t> seconds = flags.expires.empty() ? kTokenSeconds : 0;
+  if (!flags.expires.empty() && flags.expires != "never")
+    seconds = parse_lifetime(flags.expires, session.console.now());
+  if (!seconds) return session.misuse("invalid --expires: " + seconds.refusal().text);
+  if (*seconds > kTokenSecondsMax) return session.misuse("invalid --expires: at most 100 years");
+  const auto now = session.client->survey(control::SurveyRequest::TIME);
+  if (!now) return session.fail(now.refusal());
+  SystemRng rng;
+  const std::string secret = "skein-read-" + random_id(rng);
+  Command command;
+  AccessToken& token = *command.mutable_create_access_token()->mutable_token();
+  token.set_name(flags.name);
+  token.set_digest(access::token_digest(secret));
+  for (const access::Scope scope : scopes) token.add_scopes(scope);
+  if (*seconds > 0) token.set_expires_at_ns(now->at_ns() + *seconds * kSecondNs);
+  if (const auto done = session.client->submit(std::move(command)); !done) return session.fail(done.refusal());
+  session.console.out << secret << '\n';
   return kDone;
 }
 
@@ -67,39 +74,24 @@ void add_create_access(CLI::App& parent, Session& session) {
   command->callback([=, &session] { session.action = [=, &session] { return create_token(session, *flags); }; });
 }
 
-// In the form of the engine API.
-Result<Json> tokens_at(Session& session, const control::Moment& moment) {
-  const auto state = session.client->copy_state(moment);
-  if (!state) return state.refusal();
-  Json out = Json::array();
-  for (const AccessToken& token : state->access_tokens()) {
-    out.push_back(
-        {{"Name", token.name()}, {"CreatedAt", time_json(token.created_at_ns())}, {"CreatedBy", token.created_by()}});
-    for (const access::Scope scope : access::scopes_of(token))
-      out.back()["Scopes"].push_back(access::scope_name(scope));
-    if (token.expires_at_ns() != 0) out.back()["ExpiresAt"] = time_json(token.expires_at_ns());
-  }
-  return out;
-}
-
 int list_access(Session& session, const ReadFlags& flags) {
   const auto options = flags.listing();
   if (!options) return session.complain(options.refusal().text);
   control::Question question;
   if (auto put = flags.put_moment(question, session); !put) return session.misuse(put.refusal().text);
-  const auto answer = flags.at ? tokens_at(session, question.at()) : session.engine().get("/skein/v1/access");
+  const auto answer = session.client->survey_at(control::SurveyRequest::TOKENS, question.at());
   if (!answer) return session.fail(answer.refusal());
   Listing out{{{"NAME", "Name"},
                {"CREATED", "CreatedAt"},
                {"CREATED BY", "CreatedBy"},
                {"EXPIRES", "ExpiresAt"},
                {"SCOPES", "Scopes"}}};
-  for (const Json& token : *answer) {
+  for (const AccessToken& token : answer->tokens()) {
     std::string scopes;
-    for (const Json& scope : token.value("Scopes", Json::array()))
-      scopes += (scopes.empty() ? "" : ",") + go_text(scope);
-    out.add({token.value("Name", std::string{}), token.value("CreatedAt", std::string{}),
-             token.value("CreatedBy", std::string{}), token.value("ExpiresAt", std::string{"never"}), scopes});
+    for (const access::Scope scope : access::scopes_of(token))
+      scopes += (scopes.empty() ? "" : ",") + access::scope_name(scope);
+    out.add({token.name(), time_json(token.created_at_ns()).get<std::string>(), token.created_by(),
+             token.expires_at_ns() == 0 ? "never" : time_json(token.expires_at_ns()).get<std::string>(), scopes});
   }
   return session.show(out, *options);
 }
@@ -112,8 +104,9 @@ void add_remove_access(CLI::App& parent, Session& session) {
     session.action = [=, &session] {
       int code = kDone;
       for (const std::string& name : *names) {
-        const auto gone = remove_token(session, name);
-        if (!gone)
+        Command removal;
+        removal.mutable_remove_access_token()->set_name(name);
+        if (const auto gone = session.client->submit(std::move(removal)); !gone)
           code = session.fail(gone.refusal());
         else
           session.console.out << name << '\n';
@@ -129,12 +122,7 @@ void add_access_commands(CLI::App& app, Session& session) {
   CLI::App* access =
       app.add_subcommand("access", "Manage who may read console, catalog and metrics")->require_subcommand(1);
   add_create_access(*access, session);
-  CLI::App* list = access->add_subcommand("ls", "List tokens");
-  const auto flags = std::make_shared<ReadFlags>();
-  list->add_option("--format", flags->format, "Format output: table, json or a Go template");
-  list->add_flag("-q,--quiet", flags->quiet, "Only display names");
-  flags->add_at(*list);
-  list->callback([=, &session] { session.action = [=, &session] { return list_access(session, *flags); }; });
+  add_list_of_cluster(*access->add_subcommand("ls", "List tokens"), session, list_access);
   add_remove_access(*access, session);
 }
 

@@ -4,7 +4,6 @@
 #include <memory>
 #include <ostream>
 
-#include "events/base/text_encoding.h"
 #include "runtime/volumes/backup/sealed_file.h"
 #include "tools/skein/client/backup_key.h"
 #include "tools/skein/commands/rebuild.h"
@@ -40,18 +39,13 @@ int backup(Session& session, const std::string& typed, const std::string& typed_
           "Created the key {}. Copy it now to a safe place outside this machine, apart from the backups.\n", *key_file);
   }
   if (!key) return session.complain(key.refusal().text);
-  const auto done = session.engine().ask(
-      {.method = "POST", .path = "/skein/v1/backup?file=" + percent_encode(file), .backup_key = *key});
-  if (!done) return session.fail(done.refusal());
-  if (done->is_object())
-    session.console.out << printable(
-        "{} contains this swarm's log, keys and secrets. It is sealed, and cannot be restored without the key {}.\n",
-        file, *key_file);
-  else
-    session.console.out << printable(
-        "{} contains this swarm's log, keys and secrets. This daemon is too old to seal it: store it in a safe "
-        "place.\n",
-        file);
+  control::RecoverRequest request;
+  request.set_file(file);
+  request.set_key(*key);
+  if (const auto done = session.client->recover(request); !done) return session.fail(done.refusal());
+  session.console.out << printable(
+      "{} contains this swarm's log, keys and secrets. It is sealed, and cannot be restored without the key {}.\n",
+      file, *key_file);
   name_what_a_file_lacks(session);
   return kDone;
 }
@@ -71,18 +65,16 @@ struct RestoreFlags {
   RepositoryRestore from;
 };
 
-void explain_restore(Output& out, const Json& outcome, bool keeps_nodes) {
-  const std::string kind = outcome.value("Kind", std::string{});
-  const Json working = outcome.value("WorkingManagers", Json::array());
-  if (!working.empty())
+void explain_restore(Output& out, const control::RecoverReply& outcome, bool keeps_nodes) {
+  if (!outcome.working_managers().empty())
     out << printable("The swarm of this backup still works: its manager at {} has a majority.\n",
-                     working[0].get<std::string>());
-  if (kind == "drill") {
+                     outcome.working_managers(0));
+  if (outcome.step() == control::RecoverRequest::DRILL) {
     out << "This is a drill: its tasks reach nothing outside it, and no cron job runs. End it with `docker swarm leave "
            "--force`.\n";
     return;
   }
-  if (kind == "replace")
+  if (outcome.step() == control::RecoverRequest::REPLACE)
     out << "It replaces the swarm of this backup"
         << (keeps_nodes ? ": the other managers become its workers if they come back.\n"
                         : ". Join other nodes to it.\n")
@@ -97,19 +89,20 @@ void explain_restore(Output& out, const Json& outcome, bool keeps_nodes) {
 
 // `is_open` is set if the node is restored, and not locked.
 int restore(Session& session, const RestoreFlags& flags, bool& is_open) {
-  const std::string kind = flags.drill ? "/drill" : flags.replace ? "/replace" : "";
   const Result<std::string> key_file = backup_key_file(session, flags.key_file);
   const Result<std::string> key = key_file ? read_backup_key(*key_file) : key_file;
   if (!key && !flags.key_file.empty()) return session.complain(key.refusal().text);  // else the file may need none
-  const auto outcome =
-      session.engine().ask({.method = "POST",
-                            .path = "/skein/v1/restore" + kind + "?file=" + percent_encode(whole_path(flags.file)) +
-                                    "&advertise-addr=" + percent_encode(flags.address),
-                            .backup_key = key ? *key : ""});
+  using Request = control::RecoverRequest;
+  Request request;
+  request.set_step(flags.drill ? Request::DRILL : flags.replace ? Request::REPLACE : Request::RESTORE);
+  request.set_file(whole_path(flags.file));
+  request.set_address(flags.address);
+  if (key) request.set_key(*key);
+  const auto outcome = session.client->recover(request);
   if (!outcome) return session.fail(outcome.refusal());
-  const auto info = session.engine().get("/info");
-  if (!info) return session.fail(info.refusal());
-  is_open = info->at("Swarm").value("LocalNodeState", std::string{}) != "locked";
+  const auto state = session.client->node_state();
+  if (!state) return session.fail(state.refusal());
+  is_open = state->swarm() != "locked";
   if (is_open)
     session.console.out << "This node is restored and is the only manager.\n";
   else

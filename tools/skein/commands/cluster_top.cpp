@@ -4,13 +4,14 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <array>
-#include <map>
 #include <memory>
 #include <ostream>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "runtime/api/json/cluster_usage_json.h"
+#include "runtime/query/cluster_usage.h"
 #include "tools/skein/commands/status_command.h"
 #include "tools/skein/format/text_format.h"
 
@@ -19,22 +20,20 @@ namespace {
 
 constexpr std::size_t kTopRowsShown = 20;  // of each table, unless it is asked for alone
 constexpr std::chrono::seconds kTopPause{2};
-constexpr std::array kSummedUsage{"CPUCores",           "MemoryBytes",        "ReceivedBytesPerSecond",
-                                  "SentBytesPerSecond", "ReadBytesPerSecond", "WrittenBytesPerSecond"};
 
 struct ClusterTopFlags {
   std::string only, service, node, history, format;
   bool watch = false;
 };
 
-std::string top_text(const Json& row, const char* key) { return row.value(key, std::string{}); }
-std::int64_t top_number(const Json& row, const char* key) { return static_cast<std::int64_t>(row.value(key, 0.0)); }
-std::string top_cpu(const Json& row) { return fmt::format("{:.1f}%", row.value("CPUCores", 0.0) * 100); }
+struct TopRow {
+  std::string first, second;
+  UsageFigures figures;
+  std::optional<std::string> last = {};
+};
 
-std::string top_memory(const Json& row) {
-  const std::int64_t limit = top_number(row, "MemoryLimitBytes");
-  return binary_size(top_number(row, "MemoryBytes")) + (limit == 0 ? "" : " / " + binary_size(limit));
-}
+std::string top_cpu(double cores) { return fmt::format("{:.1f}%", cores * 100); }
+std::string top_bytes(std::uint64_t bytes) { return binary_size(static_cast<std::int64_t>(bytes)); }
 
 // A table with the columns that all have after its own first two.
 Listing top_table(Column first, Column second, std::optional<Column> last = std::nullopt) {
@@ -48,74 +47,68 @@ Listing top_table(Column first, Column second, std::optional<Column> last = std:
   return Listing{std::move(columns)};
 }
 
-std::vector<Cell> top_cells(std::string first, std::string second, const Json& row) {
-  const auto both = [&row](const char* in, const char* out) {
-    return decimal_size(top_number(row, in), 3) + " / " + decimal_size(top_number(row, out), 3);
+std::vector<Cell> top_cells(const TopRow& row) {
+  const UsageFigures& used = row.figures;
+  const auto both = [](double in, double out) {
+    return decimal_size(static_cast<std::int64_t>(in), 3) + " / " + decimal_size(static_cast<std::int64_t>(out), 3);
   };
-  return {std::move(first),
-          std::move(second),
-          top_cpu(row),
-          top_memory(row),
-          both("ReceivedBytesPerSecond", "SentBytesPerSecond"),
-          both("ReadBytesPerSecond", "WrittenBytesPerSecond")};
+  std::vector<Cell> cells{row.first,
+                          row.second,
+                          top_cpu(used.cpu_cores()),
+                          top_bytes(used.memory_bytes()) +
+                              (used.memory_limit_bytes() == 0 ? "" : " / " + top_bytes(used.memory_limit_bytes())),
+                          both(used.received_bytes_per_second(), used.sent_bytes_per_second()),
+                          both(used.read_bytes_per_second(), used.written_bytes_per_second())};
+  if (row.last) cells.emplace_back(*row.last);
+  return cells;
 }
 
-std::vector<Json> services_of_usage(const Json& tasks) {
-  std::map<std::string, Json> sums;
-  for (const Json& task : tasks) {
-    if (top_text(task, "ServiceID").empty()) continue;
-    Json& sum = sums.try_emplace(top_text(task, "ServiceName"), Json::object()).first->second;
-    sum["Name"] = top_text(task, "ServiceName");
-    sum["Tasks"] = top_number(sum, "Tasks") + 1;
-    for (const char* key : kSummedUsage) sum[key] = sum.value(key, 0.0) + task.value(key, 0.0);
+std::vector<TopRow> top_rows(const ClusterUsage& usage, const std::string& kind) {
+  std::vector<TopRow> rows;
+  if (kind == "services") {
+    for (const auto& [id, service] : usage_of_services(usage))
+      rows.push_back({service.name, std::to_string(service.tasks), service.figures});
+    std::ranges::sort(rows, {}, &TopRow::first);
   }
-  std::vector<Json> rows;
-  rows.reserve(sums.size());
-  for (auto& [name, sum] : sums) rows.push_back(std::move(sum));
+  for (const NodeUsage& node : usage.nodes()) {
+    if (kind == "nodes")
+      rows.push_back({node.hostname(), std::to_string(node.cpus()), node.figures(),
+                      top_bytes(node.disk_free_bytes()) + " / " + top_bytes(node.disk_bytes())});
+    if (kind == "tasks")
+      for (const TaskUsage& task : node.tasks())
+        rows.push_back({task.name(), node.hostname(), task.figures(), std::to_string(task.figures().pids())});
+  }
   return rows;
 }
 
 // `kind`: "nodes", "services" or "tasks". The busiest come first.
-int show_top_table(Session& session, const Json& usage, const std::string& kind, std::size_t rows_max,
+int show_top_table(Session& session, const ClusterUsage& usage, const std::string& kind, std::size_t rows_max,
                    const ListingOptions& options) {
-  std::vector<Json> rows = kind == "services" ? services_of_usage(usage.at("Tasks"))
-                                              : usage.at(kind == "nodes" ? "Nodes" : "Tasks").get<std::vector<Json>>();
-  std::ranges::stable_sort(rows, std::greater{}, [](const Json& row) { return row.value("CPUCores", 0.0); });
+  std::vector<TopRow> rows = top_rows(usage, kind);
+  std::ranges::stable_sort(rows, std::greater{}, [](const TopRow& row) { return row.figures.cpu_cores(); });
   const std::size_t left_out = rows.size() - std::min(rows.size(), rows_max);
   rows.resize(rows.size() - left_out);
   Listing out = kind == "nodes"      ? top_table({"NODE", "Node"}, {"CPUS", "CPUs"}, Column{"DISK FREE", "DiskFree"})
                 : kind == "services" ? top_table({"SERVICE", "Service"}, {"TASKS", "Tasks"})
                                      : top_table({"TASK", "Task"}, {"NODE", "Node"}, Column{"PIDS", "PIDs"});
-  for (const Json& row : rows) {
-    std::vector<Cell> cells;
-    if (kind == "nodes") {
-      cells = top_cells(top_text(row, "Hostname"), std::to_string(top_number(row, "CPUs")), row);
-      cells.emplace_back(binary_size(top_number(row, "DiskFreeBytes")) + " / " +
-                         binary_size(top_number(row, "DiskBytes")));
-    } else if (kind == "services") {
-      cells = top_cells(top_text(row, "Name"), std::to_string(top_number(row, "Tasks")), row);
-    } else {
-      cells = top_cells(top_text(row, "Name"), top_text(row, "Hostname"), row);
-      cells.emplace_back(std::to_string(top_number(row, "PIDs")));
-    }
-    out.add(std::move(cells));
-  }
+  for (const TopRow& row : rows) out.add(top_cells(row));
   const int code = session.show(out, options);
   if (left_out > 0) session.console.out << printable("and {} more; see \"skein top --only {}\"\n", left_out, kind);
   return code;
 }
 
-int show_top_answer(Session& session, const Json& usage, const ClusterTopFlags& flags, const ListingOptions& options) {
+int show_top_answer(Session& session, const ClusterUsage& usage, const ClusterTopFlags& flags,
+                    const ListingOptions& options) {
   if (!flags.history.empty()) {
     Listing out{{{"TIME", "Time"}, {"CPU %", "CPUPerc"}, {"MEMORY", "MemUsage"}}};
-    for (const Json& point : usage.at("Points"))
-      out.add({top_text(point, "Time").substr(0, 19) + "Z", top_cpu(point), top_memory(point)});
+    for (const UsagePoint& point : usage.points())
+      out.add({rfc3339(WallTime{point.at_ns()}).substr(0, 19) + "Z", top_cpu(point.cpu_cores()),
+               top_bytes(point.memory_bytes())});
     return session.show(out, options);
   }
-  if (!flags.only.empty())
-    return show_top_table(session, usage, flags.only, usage.at("Tasks").size() + usage.at("Nodes").size(), options);
+  if (!flags.only.empty()) return show_top_table(session, usage, flags.only, SIZE_MAX, options);
   if (options.format == Format::json) {
-    session.console.out << Printable::lines(dump(usage) + "\n");
+    session.console.out << Printable::lines(dump(cluster_usage_json(usage)) + "\n");
     return kDone;
   }
   for (const std::string kind : {"nodes", "services", "tasks"}) {
@@ -132,19 +125,21 @@ int cluster_top(Session& session, const ClusterTopFlags& flags) {
     return session.misuse("a template is for one table; add --only nodes, services or tasks");
   const Result<std::int64_t> span_ns = flags.history.empty() ? std::int64_t{0} : parse_duration(flags.history);
   if (!span_ns) return session.misuse(span_ns.refusal().text);
-  std::string path = "/skein/v1/usage?seconds=" + std::to_string(*span_ns / kSecondNs);
-  if (!flags.service.empty()) path += "&service=" + percent_encode(flags.service);
-  if (!flags.node.empty()) path += "&node=" + percent_encode(flags.node);
+  if (*span_ns < 0) return session.misuse("--history cannot be negative");
+  control::SurveyRequest request;
+  request.set_service(flags.service);
+  request.set_node(flags.node);
+  request.set_seconds(static_cast<std::uint64_t>(*span_ns / kSecondNs));
   for (;; session.console.pause(kTopPause)) {
-    const Result<Json> usage = session.engine().get(path);
-    if (!usage) return session.fail(usage.refusal());
+    const auto reply = session.client->survey(control::SurveyRequest::USAGE, request);
+    if (!reply) return session.fail(reply.refusal());
+    const ClusterUsage& usage = reply->usage();
     if (flags.watch && session.console.terminal) session.console.out << "\x1b[H\x1b[2J";
-    const int code = show_top_answer(session, *usage, flags, *options);
+    const int code = show_top_answer(session, usage, flags, *options);
     session.console.out.flush();
-    for (const Json& node : usage->at("SilentNodes"))
-      session.console.err << printable("No figures of node {}: {}\n", top_text(node, "Hostname"),
-                                       top_text(node, "Why"));
-    if (!flags.watch && usage->at("Nodes").empty() && !usage->at("SilentNodes").empty()) return kFailed;
+    for (const SilentNode& node : usage.silent())
+      session.console.err << printable("No figures of node {}: {}\n", node.hostname(), node.why());
+    if (!flags.watch && usage.nodes().empty() && !usage.silent().empty()) return kFailed;
     if (!flags.watch || code != kDone || !session.console.out) return code;
   }
 }

@@ -28,11 +28,9 @@ RouteRows routes_in(const control::Answer& answer) {
 }
 
 Result<RouteStatus> ask_route_status(Session& session) {
-  Command command;
-  command.mutable_read_route_status();
-  const Result<Outcome> outcome = session.client->submit(std::move(command));
-  if (!outcome) return outcome.refusal();
-  return outcome->route_status();
+  const auto reply = session.client->survey(control::SurveyRequest::ROUTES);
+  if (!reply) return reply.refusal();
+  return reply->routes();
 }
 
 std::string route_options(const RouteRow& row) { return fmt::format("{}", fmt::join(row.options(), ",")); }

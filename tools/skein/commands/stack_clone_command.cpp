@@ -150,11 +150,9 @@ Result<void> CloneRun::prepare() {
   clone_ = *std::move(clone);
   VolumeStatusList statuses;
   if (!clone_.volumes.empty()) {
-    Command command;
-    command.mutable_read_volume_status();
-    const Result<Outcome> answer = session_.client->submit(std::move(command));
+    const auto answer = session_.client->survey(control::SurveyRequest::VOLUMES);
     if (!answer) return answer.refusal();
-    statuses = answer->volume_status();
+    statuses = answer->volumes();
   }
   for (const ClonedVolume& cloned : clone_.volumes)
     if (Result<void> chosen = choose_source(cloned, statuses); !chosen) return chosen;

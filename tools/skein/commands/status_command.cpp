@@ -6,17 +6,13 @@
 #include <string>
 #include <utility>
 
+#include "runtime/api/json/json_out.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
 namespace {
 
-std::int64_t status_time_at(const Json& from, const char* key) {
-  const Result<WallTime> time = parse_rfc3339(from.value(key, std::string{}));
-  return time ? time->ns : 0;
-}
-
-Listing problem_rows(const Json& status) {
+Listing problem_rows(const control::SurveyReply& status) {
   Listing out{{{"SEVERITY", "Severity"},
                {"KIND", "Kind"},
                {"NAME", "Name"},
@@ -26,15 +22,14 @@ Listing problem_rows(const Json& status) {
                {nullptr, "Code"},
                {nullptr, "ID"},
                {nullptr, "TaskID"}}};
-  for (const Json& problem : status.at("Problems")) {
-    const auto text = [&problem](const char* key) { return problem.value(key, std::string{}); };
-    const std::int64_t age_ns = status_time_at(status, "Time") - status_time_at(problem, "Since");
-    Cell since{human_duration(std::max<std::int64_t>(age_ns, 0))};
+  for (const Problem& problem : status.problems()) {
+    Cell since{human_duration(std::max<std::int64_t>(status.at_ns() - problem.since_ns(), 0))};
     // Nothing logs the beginning of this one, so it is dated by the last record.
-    if (text("Code") == "no-leader") since.text = "at most " + lower(since.text);
-    since.json = text("Since");
-    out.add({Cell{text("Severity"), text("Severity") == "critical" ? Style::bad : Style::busy}, text("Kind"),
-             text("Name"), std::move(since), text("What"), text("Why"), text("Code"), text("ID"), text("TaskID")});
+    if (problem.code() == "no-leader") since.text = "at most " + lower(since.text);
+    since.json = time_json(problem.since_ns()).get<std::string>();
+    out.add({problem.severity() == Problem::CRITICAL ? Cell{"critical", Style::bad} : Cell{"warning", Style::busy},
+             problem.kind(), problem.name(), std::move(since), problem.what(), problem.why(), problem.code(),
+             problem.object_id(), problem.task_id()});
   }
   return out;
 }
@@ -44,19 +39,16 @@ int show_status(Session& session, const ReadFlags& flags) {
   if (!options) return session.misuse(options.refusal().text);
   control::Question question;
   if (auto put = flags.put_moment(question, session); !put) return session.refuse(put.refusal());
-  std::string path = "/skein/v1/status";
-  if (question.at().has_index()) path += "?index=" + std::to_string(question.at().index());
-  if (question.at().has_time_ns()) path += "?time=" + percent_encode(rfc3339(WallTime{question.at().time_ns()}));
-  const Result<Json> status = session.engine().get(path);
+  const auto status = session.client->survey_at(control::SurveyRequest::PROBLEMS, question.at());
   if (!status) return session.fail(status.refusal());
-  const bool is_well = status->at("Problems").empty();
+  const bool is_well = status->problems().empty();
   if (!is_well) {
     session.console.width = 0;  // the cause is in the last column
     if (const int shown = session.show(problem_rows(*status), *options); shown != kDone) return shown;
   } else if (flags.format.empty()) {
     session.console.out << "No problems.\n";
   }
-  if (status->contains("Note")) session.console.err << printable("Note: {}\n", status->value("Note", std::string{}));
+  if (!status->note().empty()) session.console.err << printable("Note: {}\n", status->note());
   return is_well ? kDone : kFailed;
 }
 

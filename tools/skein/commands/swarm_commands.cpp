@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "events/base/ascii.h"
-#include "events/base/text_encoding.h"
 #include "events/domain/cluster.h"
 #include "tools/skein/client/swarm_update.h"
 #include "tools/skein/commands/cluster_state.h"
@@ -248,7 +247,10 @@ void add_reconnect(CLI::App& swarm, Session& session) {
   const auto address = std::make_shared<std::string>();
   command->add_option("address", *address, "HOST[:PORT]")->required();
   act(*command, session, [=, &session] {
-    const auto done = session.engine().post("/skein/v1/reconnect?addr=" + percent_encode(*address));
+    control::RecoverRequest request;
+    request.set_step(control::RecoverRequest::RECONNECT);
+    request.set_address(*address);
+    const auto done = session.client->recover(request);
     if (!done) return session.fail(done.refusal());
     session.console.out << "This node is connected to its swarm.\n";
     return kDone;

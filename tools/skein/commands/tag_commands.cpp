@@ -19,28 +19,22 @@ struct TagWords {
   std::vector<std::string> removed;
 };
 
-// The index of --at; 0: the present.
-Result<std::uint64_t> index_to_tag(Session& session, const ReadFlags& flags) {
-  if (!flags.at) return std::uint64_t{0};
-  control::Question question;
-  question.set_kind(control::CLUSTER);
-  if (auto put = flags.put_moment(question, session); !put) return put.refusal();
-  const auto answer = session.ask(question);
-  if (!answer) return answer.refusal();
-  if (answer->index() == 0) return invalid("the cluster did not exist yet at " + *flags.at);
-  return answer->index();
-}
-
 int tag_moment(Session& session, const std::string& name, const ReadFlags& flags) {
   if (auto valid = tags::check_name(name); !valid)
     return session.misuse(valid.refusal().text + "; to tag an image: skein tag SOURCE_IMAGE TARGET_IMAGE");
-  const Result<std::uint64_t> index = index_to_tag(session, flags);
-  if (!index) return session.refuse(index.refusal());
-  Json wanted{{"Name", name}};
-  if (*index != 0) wanted["Index"] = *index;
-  const auto made = session.engine().post("/skein/v1/tags", wanted);
-  if (!made) return session.fail(made.refusal());
-  session.console.out << printable("{} is index {}\n", name, made->value("Index", std::uint64_t{0}));
+  control::Question question;
+  if (auto put = flags.put_moment(question, session); !put) return session.refuse(put.refusal());
+  const auto moment = session.client->survey_at(control::SurveyRequest::TAG, question.at());
+  if (!moment) return session.refuse(moment.refusal());
+  if (moment->index() == 0) return session.misuse("the cluster did not exist yet at " + flags.at.value_or("present"));
+  Command command;
+  Tag& tag = *command.mutable_create_tag()->mutable_tag();
+  tag.set_name(name);
+  tag.set_index(moment->index());
+  tag.set_at_ns(moment->at_ns());
+  *tag.mutable_images() = moment->images();
+  if (const auto done = session.client->submit(std::move(command)); !done) return session.fail(done.refusal());
+  session.console.out << printable("{} is index {}\n", name, moment->index());
   return kDone;
 }
 

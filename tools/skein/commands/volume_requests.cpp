@@ -81,10 +81,8 @@ Result<std::string> node_id_for_volume(Session& session, const std::string& type
 }
 
 VolumeStatusList ask_volume_status(Session& session) {
-  Command command;
-  command.mutable_read_volume_status();
-  const auto outcome = session.client->submit(std::move(command));
-  return outcome ? outcome->volume_status() : VolumeStatusList{};
+  const auto reply = session.client->survey(control::SurveyRequest::VOLUMES);
+  return reply ? reply->volumes() : VolumeStatusList{};
 }
 
 Result<SnapshotName> parse_snapshot_name(const std::string& typed) {

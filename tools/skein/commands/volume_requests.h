@@ -12,8 +12,7 @@ namespace skein::cli {
 // A volume of the driver `skein`, by name or whole id. not_found: there is none.
 Result<ClusterVolume> ask_cluster_volume(Session& session, const std::string& typed);
 Result<std::string> node_id_for_volume(Session& session, const std::string& typed);  // empty for an empty text
-// Only for a cluster that has such volumes or a move, whose leader therefore knows the command. Empty: no answer.
-VolumeStatusList ask_volume_status(Session& session);
+VolumeStatusList ask_volume_status(Session& session);                                // empty: no answer
 
 struct SnapshotName {
   std::string volume;

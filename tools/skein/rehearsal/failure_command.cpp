@@ -30,16 +30,14 @@ void learn_images(Session& session, const View& view, outage::Facts& facts) {
   const std::vector<std::string> images = outage::images_to_locate(view);
   facts.images.emplace();
   for (std::size_t at = 0; at < images.size(); at += kImagesAskedMax) {
-    Json asked = Json::array();
-    for (std::size_t i = at; i < std::min(images.size(), at + kImagesAskedMax); ++i) asked.push_back(images[i]);
-    const auto answer = session.engine().post("/skein/v1/images/locate", Json{{"Images", std::move(asked)}});
+    control::SurveyRequest request;
+    for (std::size_t i = at; i < std::min(images.size(), at + kImagesAskedMax); ++i) request.add_images(images[i]);
+    const auto answer = session.client->survey(control::SurveyRequest::IMAGES, request);
     if (!answer) return;
-    for (const Json& image : answer->value("Images", Json::array())) {
-      auto& holders = (*facts.images)[image.value("Image", std::string{})];
-      for (const Json& node : image.value("Nodes", Json::array()))
-        holders.push_back({node.value("NodeID", std::string{}), node.value("FromRegistry", false)});
-    }
-    for (std::string& id : answer->value("SilentNodes", std::vector<std::string>{})) facts.silent.insert(std::move(id));
+    for (const std::string& image : request.images()) facts.images->try_emplace(image);
+    for (const control::ImageHolder& holder : answer->holders())
+      (*facts.images)[holder.image()].push_back({holder.node_id(), holder.from_registry()});
+    facts.silent.insert(answer->silent_nodes().begin(), answer->silent_nodes().end());
   }
 }
 
