@@ -6,9 +6,9 @@
 #include <unordered_map>
 
 #include "runtime/api/json/enum_names.h"
-#include "runtime/api/json/event_words.h"
 #include "runtime/console/page_request.h"
 #include "runtime/query/live_nodes.h"
+#include "runtime/query/state_names.h"
 
 namespace skein {
 namespace {

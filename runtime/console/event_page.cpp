@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "events/views/terms.h"
-#include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
+#include "runtime/history/event_words.h"
 #include "runtime/history/record_filter.h"
 #include "runtime/query/joins.h"
 

@@ -7,10 +7,10 @@
 
 #include "events/base/ascii.h"
 #include "runtime/api/json/certificate_json.h"
-#include "runtime/api/json/volume_words.h"
 #include "runtime/query/leader_status.h"
 #include "runtime/query/route_rows.h"
 #include "runtime/query/service_uses.h"
+#include "runtime/query/state_names.h"
 
 namespace skein {
 namespace {

@@ -3,9 +3,9 @@
 #include <utility>
 
 #include "events/domain/file_versions.h"
-#include "runtime/api/json/event_words.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/reader_gateway.h"
+#include "runtime/query/state_names.h"
 
 namespace skein {
 

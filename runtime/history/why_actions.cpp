@@ -7,9 +7,8 @@
 #include "events/domain/node_shutdown.h"
 #include "events/views/event_targets.h"
 #include "runtime/api/json/enum_names.h"
-#include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
-#include "runtime/api/json/volume_words.h"
+#include "runtime/history/event_words.h"
 #include "runtime/history/why_narrator.h"
 
 namespace skein {

@@ -9,8 +9,8 @@
 #include "actors/plan/service/slots.h"
 #include "events/domain/reasons.h"
 #include "events/views/event_targets.h"
-#include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
+#include "runtime/history/event_words.h"
 
 namespace skein {
 namespace {

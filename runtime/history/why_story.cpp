@@ -12,7 +12,6 @@
 #include "events/domain/service.h"
 #include "events/domain/spec/skein_labels.h"
 #include "runtime/api/json/enum_names.h"
-#include "runtime/api/json/event_words.h"
 
 namespace skein {
 namespace {

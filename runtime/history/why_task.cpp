@@ -6,8 +6,9 @@
 
 #include "actors/plan/service/slots.h"
 #include "actors/plan/service/start_order.h"
-#include "runtime/api/json/event_words.h"
+#include "runtime/history/event_words.h"
 #include "runtime/history/why_story.h"
+#include "runtime/query/state_names.h"
 
 namespace skein {
 namespace {

@@ -100,12 +100,11 @@ INCLUDE_TABLE = [
     ([CLI], CLI_BASE + CLI_TOOLS + [CLI + "/commands", "events/views", "runtime/event_stream", "runtime/proof"]),
     ([CLI + "/commands"], CLI_BASE + CLI_TOOLS + [
         "actors/plan/node", "events/proof", "events/views", "runtime/event_stream", "runtime/images", "runtime/proof",
-        "runtime/query", "runtime/volumes/backup"]),
+        "runtime/history", "runtime/query", "runtime/volumes/backup"]),
     ([CLI + "/client"], CLI_BASE + IMAGES + ["events/views", "runtime/containers/files", "runtime/event_stream",
                                              "runtime/grpc", "runtime/history", "runtime/query"]),
     ([CLI + "/flags"], CLI_BASE + ["runtime/images"]),
-    ([CLI + "/format"], CLI_BASE + ["events/views", "runtime/api", "runtime/history", "runtime/query",
-                                    "runtime/template"]),
+    ([CLI + "/format"], CLI_BASE + ["events/views", "runtime/history", "runtime/query", "runtime/template"]),
     ([CLI + "/archive"], CLI_BASE + EVENTS + [
         "actors/base", "actors/manager", "actors/manager/past", "actors/manager/retention", "runtime/control",
         "runtime/event_stream", "runtime/http", CLI + "/rehearsal"]),

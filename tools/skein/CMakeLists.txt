@@ -13,8 +13,8 @@ function(skein_cli_layer name)
 endfunction()
 
 skein_cli_layer(skein_cli_base ${base_sources})
-target_link_libraries(skein_cli_base PUBLIC skein_control_wire skein_control skein_event_stream skein_api skein_system
-  skein_domain CLI11::CLI11 fmt::fmt skein::curl)
+target_link_libraries(skein_cli_base PUBLIC skein_control_wire skein_grpc skein_history skein_event_stream skein_api
+  skein_system skein_domain CLI11::CLI11 fmt::fmt skein::curl)
 foreach(folder IN ITEMS lazy_curl compose machine migrate rehearsal ship)
   add_subdirectory(${folder})
 endforeach()

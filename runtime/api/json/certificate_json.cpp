@@ -61,33 +61,4 @@ Json certificate_to_json(const SiteCertificate& state, const Cluster& cluster, W
   return out;
 }
 
-std::string certificate_event_words(const Event& event) {
-  switch (event.body_case()) {
-    case Event::kAcmeAccountChanged: {
-      const AcmeAccount& account = event.acme_account_changed().account();
-      return account.has_problem() ? account.problem().text() : account.url();
-    }
-    case Event::kCertificateUseChanged:
-      return event.certificate_use_changed().services().empty() ? "no route uses it" : "";
-    case Event::kCertificateInstalled: {
-      const CertificateFacts& facts = event.certificate_installed().facts();
-      return (facts.source() == CertificateFacts::SECRET ? "from the secret " + facts.origin()
-                                                         : "by " + facts.issuer()) +
-             ", valid until " + rfc3339({facts.not_after_ns()}).substr(0, 19) + "Z";
-    }
-    case Event::kCertificateOrderBegun:
-      return "at " + event.certificate_order_begun().order().directory();
-    case Event::kCertificateOrderAdvanced:
-      return event.certificate_order_advanced().url();
-    case Event::kCertificateAttemptFailed:
-      return event.certificate_attempt_failed().problem().text();
-    case Event::kCertificateNoted: {
-      const CertificateNoted& noted = event.certificate_noted();
-      return noted.secret_problem().empty() ? noted.warning() : noted.secret_problem();
-    }
-    default:
-      return {};
-  }
-}
-
 }  // namespace skein

@@ -1,9 +1,8 @@
-// The certificates of routes for people and programs: as JSON, their health, and their events in words. Pure.
+// The certificates of routes for people and programs: as JSON. Pure.
 #pragma once
 #include <string>
 
 #include "events/base/clock.h"
-#include "events/proto/events.pb.h"
 #include "events/proto/state.pb.h"
 #include "runtime/api/json/json_out.h"
 
@@ -19,6 +18,5 @@ CertificateHealth health_of_certificate(const SiteCertificate& state, const Clus
 std::string authority_error(const Cluster& cluster);                // of the account; empty: there is none
 const char* certificate_source_name(const SiteCertificate& state);  // "cluster", "secret", "authority"; "": none
 Json certificate_to_json(const SiteCertificate& state, const Cluster& cluster, WallTime now);
-std::string certificate_event_words(const Event& event);  // empty: it is no such event, or has no details
 
 }  // namespace skein

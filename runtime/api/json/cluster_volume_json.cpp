@@ -9,7 +9,7 @@
 #include "events/domain/backup.h"
 #include "events/domain/volume.h"
 #include "runtime/api/json/unsupported.h"
-#include "runtime/api/json/volume_words.h"
+#include "runtime/query/state_names.h"
 
 namespace skein {
 namespace {

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "runtime/api/cluster_volumes.h"
-#include "runtime/api/json/event_words.h"
 #include "runtime/api/reader_gateway.h"
+#include "runtime/history/event_words.h"
 #include "tests/runtime/api/world.h"
 
 namespace skein {

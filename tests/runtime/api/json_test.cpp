@@ -3,9 +3,9 @@
 #include "events/base/duration.h"
 #include "runtime/api/json/cluster_json.h"
 #include "runtime/api/json/containers/container_json.h"
-#include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
 #include "runtime/api/query_time.h"
+#include "runtime/history/event_words.h"
 #include "runtime/identity/certificate.h"
 #include "runtime/query/filters.h"
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "runtime/api/json/cluster_volume_json.h"
-#include "runtime/api/json/volume_words.h"
+#include "runtime/query/state_names.h"
 #include "tools/skein/commands/volume_move_wait.h"
 #include "tools/skein/commands/volume_requests.h"
 #include "tools/skein/flags/typed_words.h"

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "runtime/api/json/volume_words.h"
+#include "runtime/history/event_words.h"
 #include "tools/skein/flags/hidden_line.h"
 #include "tools/skein/format/status_line.h"
 #include "tools/skein/format/text_format.h"

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "events/views/event_targets.h"
-#include "runtime/api/json/event_words.h"
 #include "runtime/api/json/record_json.h"
+#include "runtime/history/event_words.h"
 #include "tools/skein/format/rows.h"
 #include "tools/skein/format/text_format.h"
 
@@ -56,9 +56,7 @@ Printable event_text(const Terminal& console, const Record& record, const Event&
 Printable short_event_text(const Terminal& console, const Record& record, const Event& event, const EventParties& who) {
   const std::string time = rfc3339(WallTime{record.at_ns()}), type = event_type(event);
   const auto& [name, by] = who;
-  std::string text = what_happened(event);
-  if (text == name) text.clear();
-  if (text.starts_with(name + ": ")) text.erase(0, name.size() + 2);
+  const std::string text = what_happened_to(name, event);
   const std::string& id = record.origin().command_id();
   const std::string command = id.empty() ? "" : " [" + short_command_id(id, kShortestIdSize) + "]";
   const std::string line = fmt::format("{:>6} {} {}Z {}{}{}{}{}", record.index(), time.substr(5, 5), time.substr(11, 8),

@@ -8,8 +8,8 @@
 
 #include "runtime/api/json/cluster_json.h"
 #include "runtime/api/json/enum_names.h"
-#include "runtime/api/json/event_words.h"
 #include "runtime/api/json/node_json.h"
+#include "runtime/query/state_names.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {

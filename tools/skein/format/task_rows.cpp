@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "events/domain/restart_delay.h"
-#include "runtime/api/json/event_words.h"
+#include "runtime/query/state_names.h"
 #include "tools/skein/format/rows.h"
 #include "tools/skein/format/text_format.h"
 

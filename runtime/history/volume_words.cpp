@@ -1,13 +1,12 @@
-#include "runtime/api/json/volume_words.h"
-
+// The events of volumes, moves and backups in words.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include <algorithm>
 #include <vector>
 
 #include "events/base/clock.h"
-#include "events/base/duration.h"
+#include "runtime/history/event_words.h"
+#include "runtime/query/state_names.h"
 
 namespace skein {
 namespace {
@@ -102,48 +101,6 @@ std::string local_move_words(const Event& event) {
 }
 
 }  // namespace
-
-const char* snapshot_kind_name(VolumeSnapshot::Kind kind) {
-  switch (kind) {
-    case VolumeSnapshot::MANUAL:
-      return "manual";
-    case VolumeSnapshot::PERIODIC:
-      return "periodic";
-    case VolumeSnapshot::UPDATE:
-      return "before-update";
-    case VolumeSnapshot::BACKUP:
-      return "backup";
-    case VolumeSnapshot::BEFORE_RESTORE:
-      return "before-restore";
-    case VolumeSnapshot::LEFT_BEHIND:
-      return "left-behind";
-    default:
-      return "unknown";
-  }
-}
-
-const char* move_phase_name(VolumeMove::Phase phase) {
-  switch (phase) {
-    case VolumeMove::COPYING:
-      return "copying";
-    case VolumeMove::STOPPING:
-      return "stopping its tasks";
-    case VolumeMove::INSTALLING:
-      return "installing the copy";
-    case VolumeMove::CLEANING:
-      return "renaming the old folder";
-    default:
-      return "unknown";
-  }
-}
-
-const char* volume_availability_name(VolumeSpec::Availability availability) {
-  return availability == VolumeSpec::DRAIN ? "drain" : availability == VolumeSpec::PAUSE ? "pause" : "active";
-}
-
-std::string whole_seconds(std::int64_t ns) {
-  return go_duration(std::max<std::int64_t>(ns, 0) / kSecondNs * kSecondNs);
-}
 
 std::string volume_event_words(const Event& event) {
   const VolumeSnapshot& requested = event.volume_snapshot_requested().snapshot();

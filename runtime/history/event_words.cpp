@@ -1,16 +1,19 @@
-#include "runtime/api/json/event_words.h"
-#include "runtime/api/json/certificate_json.h"
+#include "runtime/history/event_words.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
-#include <algorithm>
+#include <set>
+#include <vector>
 
-#include "events/base/ascii.h"
 #include "events/base/clock.h"
 #include "events/domain/canary.h"
 #include "events/views/aggregates.h"
+#include "events/views/event_targets.h"
+#include "runtime/api/control_operations.h"
 #include "runtime/api/json/enum_names.h"
-#include "runtime/api/json/volume_words.h"
+#include "runtime/api/json/record_json.h"
+#include "runtime/query/state_names.h"
 
 namespace skein {
 namespace {
@@ -180,16 +183,50 @@ std::string cluster_text(const Event& event) {
   }
 }
 
+std::string certificate_text(const Event& event) {
+  switch (event.body_case()) {
+    case Event::kAcmeAccountChanged: {
+      const AcmeAccount& account = event.acme_account_changed().account();
+      return account.has_problem() ? account.problem().text() : account.url();
+    }
+    case Event::kCertificateUseChanged:
+      return event.certificate_use_changed().services().empty() ? "no route uses it" : "";
+    case Event::kCertificateInstalled: {
+      const CertificateFacts& facts = event.certificate_installed().facts();
+      return (facts.source() == CertificateFacts::SECRET ? "from the secret " + facts.origin()
+                                                         : "by " + facts.issuer()) +
+             ", valid until " + rfc3339({facts.not_after_ns()}).substr(0, 19) + "Z";
+    }
+    case Event::kCertificateOrderBegun:
+      return "at " + event.certificate_order_begun().order().directory();
+    case Event::kCertificateOrderAdvanced:
+      return event.certificate_order_advanced().url();
+    case Event::kCertificateAttemptFailed:
+      return event.certificate_attempt_failed().problem().text();
+    case Event::kCertificateNoted: {
+      const CertificateNoted& noted = event.certificate_noted();
+      return noted.secret_problem().empty() ? noted.warning() : noted.secret_problem();
+    }
+    default:
+      return {};
+  }
+}
+
+void add_access_details(const AccessLogged& access, std::vector<std::string>& parts) {
+  if (!access.image().empty()) parts.push_back("image " + access.image());
+  for (const std::string& mount : access.mounts()) parts.push_back("mount " + mount);
+  parts.insert(parts.end(), access.options().begin(), access.options().end());
+}
+
 // "container exec web.1: sh"
 std::string access_words(const AccessLogged& access) {
   std::string text = access.action();
   if (!access.name().empty()) text += " " + access.name();
   if (!access.program().empty()) text += ": " + access.program();
   if (!access.refusal().empty()) return text + " was refused: " + access.refusal();
-  if (!access.image().empty()) text += ", image " + access.image();
-  for (const std::string& mount : access.mounts()) text += ", mount " + mount;
-  for (const std::string& option : access.options()) text += ", " + option;
-  return text;
+  std::vector<std::string> parts{text};
+  add_access_details(access, parts);
+  return fmt::format("{}", fmt::join(parts, ", "));
 }
 
 std::string failure_words(const TaskFailureDescribed& failure) {
@@ -241,29 +278,56 @@ std::string other_text(const Event& event) {
 
 }  // namespace
 
-std::string state_name(TaskState state) {
-  const std::string name = TaskState_Name(state);  // "TASK_RUNNING"
-  return lower_case(std::string_view{name}.substr(std::min<std::size_t>(5, name.size())));
-}
-
-std::string mode_name(const ServiceSpec& spec) {
-  switch (spec.mode_case()) {
-    case ServiceSpec::kGlobal:
-      return "global";
-    case ServiceSpec::kGlobalJob:
-      return "global job";
-    case ServiceSpec::kReplicatedJob:
-      return "replicated job";
-    default:
-      return "replicated";
-  }
-}
-
 std::string what_happened(const Event& event) {
   for (const auto& text : {task_text(event), node_text(event), service_text(event), cluster_text(event),
-                           certificate_event_words(event), volume_event_words(event)})
+                           certificate_text(event), volume_event_words(event)})
     if (!text.empty()) return text;
   return other_text(event);
+}
+
+std::string what_happened_to(const std::string& name, const Event& event) {
+  std::string text = what_happened(event);
+  if (text == name) return "";
+  return text.starts_with(name + ": ") ? text.substr(name.size() + 2) : text;
+}
+
+std::string action_in_report(const Origin& origin, const Event& event) {
+  if (event.has_access_logged()) return event.access_logged().action();
+  const google::protobuf::OneofDescriptor* bodies = Command::descriptor()->FindOneofByName("body");
+  for (int i = 0; i < bodies->field_count(); ++i) {
+    if (bodies->field(i)->message_type()->name() != origin.command_kind()) continue;
+    Command command;
+    Command::GetReflection()->MutableMessage(&command, bodies->field(i));
+    if (event.has_service_rolled_back()) command.mutable_update_service()->set_rollback(true);
+    if (const std::string_view action = action_of(command); !action.empty()) return std::string{action};
+  }
+  return event_type(event);
+}
+
+std::string object_in_report(const std::string& name, const Event& event) {
+  if (const std::string_view own = name_in(event); !own.empty()) return std::string{own};
+  if (event.has_contents_dropped()) {
+    std::set<std::string> names;
+    for (const ContentsDropped::Version& version : event.contents_dropped().versions()) names.insert(version.name());
+    return fmt::format("{}", fmt::join(names, ", "));
+  }
+  if (event.has_access_token_created() || event.has_access_token_removed()) return event.id();
+  return aggregate_of(event) == Aggregate::cluster ? "" : name;
+}
+
+std::string details_in_report(const std::string& name, const Event& event) {
+  if (event.has_access_logged()) {
+    const AccessLogged& access = event.access_logged();
+    std::vector<std::string> parts;
+    if (!access.refusal().empty()) parts.push_back(access.refusal());
+    if (!access.program().empty()) parts.push_back("program " + access.program());
+    add_access_details(access, parts);
+    return fmt::format("{}", fmt::join(parts, ", "));
+  }
+  std::string text = what_happened_to(name, event);
+  for (const FileReference& secret : event.service_created().spec().task().container().secrets())
+    text += ", secret " + secret.name();
+  return text;
 }
 
 }  // namespace skein
