@@ -8,6 +8,7 @@
 #include "runtime/api/json/enum_names.h"
 #include "runtime/console/page_request.h"
 #include "runtime/query/live_nodes.h"
+#include "runtime/query/object_rows.h"
 #include "runtime/query/state_names.h"
 
 namespace skein {
@@ -109,7 +110,7 @@ Json service_json(const Service& service, const ServiceCounts& counts) {
 }
 
 Json network_json(const Network& network) {
-  Json out{{"id", network.id()}, {"name", network.spec().name()}, {"driver", network.spec().driver()}};
+  Json out{{"id", network.id()}, {"name", network.spec().name()}, {"driver", network_driver(network)}};
   for (const IpamConfig& each : network.ipam()) out["subnets"].push_back(each.subnet());
   put(out, "stack", stack_in_labels(network.spec().labels()));
   put(out, "ingress", network.spec().ingress());

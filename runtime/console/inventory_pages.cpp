@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "events/base/ascii.h"
-#include "runtime/api/json/certificate_json.h"
 #include "runtime/query/leader_status.h"
+#include "runtime/query/object_rows.h"
 #include "runtime/query/route_rows.h"
 #include "runtime/query/service_uses.h"
 #include "runtime/query/state_names.h"
@@ -34,7 +34,7 @@ Json certificate_row_json(const SiteCertificate& state, const Cluster& cluster, 
            {"services", texts_json(state.services())}};
   if (state.has_facts()) row["expires"] = time_json(state.facts().not_after_ns());
   if (state.renew_ns() != 0) row["renewal"] = time_json(state.renew_ns());
-  put(row, "message", health.error.empty() ? health.warning : health.error);
+  put(row, "message", health.message());
   return row;
 }
 

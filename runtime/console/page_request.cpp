@@ -5,6 +5,7 @@
 #include "events/domain/file_versions.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/reader_gateway.h"
+#include "runtime/query/object_rows.h"
 #include "runtime/query/state_names.h"
 
 namespace skein {
@@ -42,18 +43,19 @@ Json shown_task_json(const JoinedTask& named, const ValueKey& key) {
   const TaskPtr shown = shown_with(key, named.task);
   const Task& task = *shown;
   const TaskStatus& status = task.status();
+  const TaskRow row = task_row({shown, named.spec, {}, named.service, named.node});
   Json out{{"id", task.id()},
            {"service", task.service_id()},
-           {"serviceName", named.service ? named.service->spec().name() : ""},
+           {"serviceName", row.service},
            {"slot", task.slot()},
            {"node", task.node_id()},
-           {"nodeName", named.node ? named.node->description().hostname() : ""},
+           {"nodeName", row.node},
            {"state", state_name(status.state())},
            {"desired", state_name(task.desired())},
-           {"image", named.spec ? named.spec->spec().task().container().image() : ""},
+           {"image", row.image},
            {"since", time_json(status.at_ns())},
            {"created", time_json(task.created_at_ns())}};
-  put(out, "text", status.error().empty() ? status.message() : status.error());
+  put(out, "text", row.error.empty() ? status.message() : row.error);
   put(out, "exitCode", std::int64_t{status.exit_code()});
   put(out, "outOfMemory", status.oom_killed());
   return out;

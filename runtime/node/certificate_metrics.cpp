@@ -1,8 +1,8 @@
 #include "runtime/node/certificate_metrics.h"
 
 #include "events/domain/settings.h"
-#include "runtime/api/json/certificate_json.h"
 #include "runtime/node/gauge_families.h"
+#include "runtime/query/object_rows.h"
 
 namespace skein {
 

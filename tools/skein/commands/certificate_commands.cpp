@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "runtime/api/json/certificate_json.h"
+#include "runtime/query/object_rows.h"
 #include "tools/skein/commands/aggregate_commands.h"
 #include "tools/skein/commands/list_command.h"
 #include "tools/skein/commands/removal.h"
@@ -43,8 +44,7 @@ Listing certificate_rows(const control::Answer& answer, const RowOptions& option
   for (const SiteCertificate* state : states) {
     const CertificateHealth health = health_of_certificate(*state, answer.cluster(), options.now);
     out.add({state->spec().name(), state->id(), certificate_source_name(*state),
-             Cell{health.state, style_of_certificate(health.state)}, expiry_text(*state),
-             health.error.empty() ? health.warning : health.error});
+             Cell{health.state, style_of_certificate(health.state)}, expiry_text(*state), health.message()});
   }
   return out;
 }

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "events/domain/settings.h"
-#include "runtime/api/json/certificate_json.h"
+#include "runtime/query/object_rows.h"
 #include "tools/skein/client/cluster_access.h"
 
 namespace skein::cli {

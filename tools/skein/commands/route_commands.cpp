@@ -11,7 +11,7 @@
 
 #include "events/base/ascii.h"
 #include "events/domain/spec/route_labels.h"
-#include "runtime/api/json/certificate_json.h"
+#include "runtime/query/object_rows.h"
 #include "runtime/query/route_rows.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/format/record_text.h"
@@ -132,7 +132,7 @@ std::string certificate_trouble(Session& session, control::Question question, co
   if (!answer || answer->certificates().empty()) return {};
   const CertificateHealth health =
       health_of_certificate(answer->certificates(0), answer->cluster(), moment_shown(session, question, *answer));
-  const std::string& text = health.error.empty() ? health.warning : health.error;
+  const std::string& text = health.message();
   return text.empty() ? text : "Its certificate: " + text + ".";
 }
 

@@ -3,12 +3,14 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 #include <vector>
 
 #include "runtime/api/json/cluster_json.h"
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/node_json.h"
+#include "runtime/query/object_rows.h"
 #include "runtime/query/state_names.h"
 #include "tools/skein/format/text_format.h"
 
@@ -55,11 +57,6 @@ const char* tls_status(const Node& node, const Json& wanted) {
   return tls == wanted || tls.value("TrustRoot", std::string{}).empty() ? "Ready" : "Needs Rotation";
 }
 
-Cell replicas_cell(const Service& service, const control::ServiceCounts& counts) {
-  const Style style = counts.running() >= counts.desired() ? Style::good : Style::busy;
-  return {replicas_text(service, counts), style};
-}
-
 }  // namespace
 
 Listing node_rows(const control::Answer& answer) {
@@ -96,11 +93,13 @@ Listing service_rows(const control::Answer& answer) {
                {"REPLICAS", "Replicas"},
                {"IMAGE", "Image"},
                {"PORTS", "Ports"}}};
-  static const control::ServiceCounts kNone;
+  std::map<std::string, ServiceCounts> counted;
+  for (const auto& each : answer.counts())
+    counted[each.service_id()] = {each.running(), each.desired(), each.completed()};
   for (const Service* service : sorted(answer.services(), [](const Service& s) { return s.spec().name(); })) {
-    const auto* counts = counts_of(answer, service->id());
+    const ServiceCounts& counts = counted[service->id()];
     out.add({short_id(service->id()), service->spec().name(), mode_name(service->spec()),
-             replicas_cell(*service, counts ? *counts : kNone),
+             Cell{replicas_text(service->spec(), counts), counts.running >= counts.desired ? Style::good : Style::busy},
              without_digest(service->spec().task().container().image()),
              ports_text(service->endpoint().ports(), PortConfig::INGRESS)});
   }
@@ -115,8 +114,8 @@ Listing network_rows(const control::Answer& answer, const RowOptions& options) {
   std::vector<Row> rows;
   for (const Network& network : answer.networks()) {
     const NetworkSpec& spec = network.spec();
-    rows.push_back({network.id(), spec.name(), spec.driver().empty() ? "overlay" : spec.driver(), "swarm",
-                    go_time(network.created_at_ns()), labels_text(spec.labels()), spec.ipv6(), spec.internal()});
+    rows.push_back({network.id(), spec.name(), network_driver(network), "swarm", go_time(network.created_at_ns()),
+                    labels_text(spec.labels()), spec.ipv6(), spec.internal()});
   }
   for (const control::LocalNetwork& network : answer.local_networks())
     rows.push_back({network.id(), network.name(), network.driver(), "local", go_time(network.created_at_ns())});
@@ -156,24 +155,6 @@ Listing config_rows(const control::Answer& answer, const RowOptions& options) {
   for (const File* file : sorted(answer.files(), [](const File& f) { return f.spec().name(); }))
     out.add({file->id(), file->spec().name(), age_cell(file->created_at_ns(), options),
              age_cell(file->updated_at_ns(), options), labels_text(file->spec().labels())});
-  return out;
-}
-
-const control::ServiceCounts* counts_of(const control::Answer& answer, const std::string& service_id) {
-  for (const control::ServiceCounts& counts : answer.counts())
-    if (counts.service_id() == service_id) return &counts;
-  return nullptr;
-}
-
-std::string replicas_text(const Service& service, const control::ServiceCounts& counts) {
-  std::string out = fmt::format("{}/{}", counts.running(), counts.desired());
-  const ServiceSpec& spec = service.spec();
-  if (spec.has_replicated_job())
-    out += fmt::format(" ({}/{} completed)", counts.completed(), spec.replicated_job().total_completions());
-  else if (spec.has_global_job())
-    out += fmt::format(" ({}/{} completed)", counts.completed(), counts.desired() + counts.completed());
-  else if (spec.task().placement().max_replicas() > 0)
-    out += fmt::format(" (max {} per node)", spec.task().placement().max_replicas());
   return out;
 }
 

@@ -24,8 +24,6 @@ Listing config_rows(const control::Answer& answer, const RowOptions& options);
 
 // Parts others show as well.
 Style style_of(TaskState state);
-const control::ServiceCounts* counts_of(const control::Answer& answer, const std::string& service_id);
-std::string replicas_text(const Service& service, const control::ServiceCounts& counts);  // "3/3"
 std::string ports_text(const google::protobuf::RepeatedPtrField<PortConfig>& ports, PortConfig::PublishMode mode);
 std::string hostname_of(const control::Answer& answer, const std::string& node_id);  // the id if it is not there
 std::string task_label(const control::Answer& answer, const Task& task);             // "web.1", "glob.<node id>"

@@ -1,12 +1,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "events/domain/restart_delay.h"
+#include "runtime/query/answer_objects.h"
+#include "runtime/query/object_rows.h"
 #include "runtime/query/state_names.h"
 #include "tools/skein/format/rows.h"
 #include "tools/skein/format/text_format.h"
@@ -17,33 +17,17 @@ namespace {
 constexpr std::size_t kErrorMax = 30;
 
 struct Row {
-  const Task* task = nullptr;
-  const SpecVersion* spec = nullptr;
+  TaskPtr task;
+  TaskRow shown;
   std::string label;
 };
 
-const SpecVersion* spec_of(const control::Answer& answer, const Task& task) {
-  for (const SpecVersion& spec : answer.specs())
-    if (spec.service_id() == task.service_id() && spec.version() == task.spec_version()) return &spec;
-  return nullptr;
+std::string label_of(const Task& task, const std::string& service) {
+  return (service.empty() ? task.service_id() : service) + "." +
+         (task.slot() != 0 ? std::to_string(task.slot()) : task.node_id());
 }
 
-std::string service_name(const control::Answer& answer, const Task& task) {
-  for (const Service& service : answer.services())
-    if (service.id() == task.service_id()) return service.spec().name();
-  const SpecVersion* spec = spec_of(answer, task);
-  return spec ? spec->spec().name() : task.service_id();
-}
-
-std::string image_of(const Row& row, bool whole) {
-  if (!row.spec) return "";
-  const std::string& image = row.spec->spec().task().container().image();
-  return whole ? image : without_digest(image);
-}
-
-std::string error_text(const Row& row, bool whole) {
-  const std::string error =
-      row.spec ? restart_delay::error_or_wait(row.spec->spec(), *row.task) : row.task->status().error();
+std::string error_text(const std::string& error, bool whole) {
   return error.empty() ? "" : in_quotes(whole ? error : shortened(error, kErrorMax));
 }
 
@@ -55,7 +39,10 @@ std::string current_state(const Task& task, WallTime now) {
 // By name; of one name the newest first.
 std::vector<Row> in_order(const control::Answer& answer) {
   std::vector<Row> rows;
-  for (const Task& task : answer.tasks()) rows.push_back({&task, spec_of(answer, task), task_label(answer, task)});
+  for (const JoinedTask& joined : joined_tasks_in(answer)) {
+    const TaskRow shown = task_row(joined);
+    rows.push_back({joined.task, shown, label_of(*joined.task, shown.service)});
+  }
   std::stable_sort(rows.begin(), rows.end(), [](const Row& a, const Row& b) {
     if (a.label != b.label) return natural_less(a.label, b.label);
     return a.task->created_at_ns() > b.task->created_at_ns();
@@ -83,8 +70,11 @@ Style style_of(TaskState state) {
 }
 
 std::string task_label(const control::Answer& answer, const Task& task) {
-  const std::string slot = task.slot() != 0 ? std::to_string(task.slot()) : task.node_id();
-  return service_name(answer, task) + "." + slot;
+  for (const Service& service : answer.services())
+    if (service.id() == task.service_id()) return label_of(task, service.spec().name());
+  for (const SpecVersion& spec : answer.specs())
+    if (spec.service_id() == task.service_id()) return label_of(task, spec.spec().name());
+  return label_of(task, {});
 }
 
 Listing task_rows(const control::Answer& answer, const RowOptions& options) {
@@ -104,11 +94,11 @@ Listing task_rows(const control::Answer& answer, const RowOptions& options) {
     above = row.label;
     out.add({options.no_trunc ? task.id() : short_id(task.id()),
              std::move(name),
-             image_of(row, options.no_trunc),
-             hostname_of(answer, task.node_id()),
+             options.no_trunc ? row.shown.image : without_digest(row.shown.image),
+             row.shown.node.empty() ? task.node_id() : row.shown.node,
              capitalised(state_name(task.desired())),
              {current_state(task, options.now), style_of(task.status().state())},
-             error_text(row, options.no_trunc),
+             error_text(row.shown.error, options.no_trunc),
              ports_text(task.status().host_ports(), PortConfig::HOST)});
   }
   return out;
