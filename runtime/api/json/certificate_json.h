@@ -1,4 +1,4 @@
-// The certificates of routes for people and programs: as JSON. Pure.
+// The certificates of routes as JSON. Pure.
 #pragma once
 #include "events/base/clock.h"
 #include "events/proto/state.pb.h"

@@ -139,7 +139,7 @@ class RulesTest(unittest.TestCase):
         without = {operation["action"] for operation in operations.all_operations()
                    if operation["method"] not in ("GET", "HEAD", "gRPC") and operation["effect"] in ("read", "quiet")}
         # "ping" opens a connection for gRPC calls, each of which has its own word.
-        self.assertEqual(without, {"container wait", "image locate", "ping"})
+        self.assertEqual(without, {"container wait", "ping"})
 
     def test_the_commands_of_both_clients_are_stopped_by_their_words(self):
         for typed, word in BOTH_CLIENTS.items():
