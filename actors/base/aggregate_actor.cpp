@@ -28,7 +28,7 @@ template <class State>
 void rest(StreamSelf<State> self) {
   StreamState<State>& state = self->state;
   if (state.writer->idle() && std::exchange(state.rested, state.taken) != state.taken)
-    self->send(state.parent, Passivated{state.writer->state()->id(), state.taken});
+    self->send(state.parent, Passivated{key_in_pool(*state.writer->state()), state.taken});
 }
 
 template <class State>
@@ -38,15 +38,13 @@ void take(StreamSelf<State> self, Ask<State> ask) {
   rest<State>(self);
 }
 
-template <class State>
-StatePtr<State> state_after(const Change& change) {
-  const auto* state = std::get_if<StatePtr<State>>(&change.state);
-  return state != nullptr ? *state : nullptr;
+StatePtr<Task> state_after(const Task& /*before*/, const Change& change) {
+  const TaskPtr* task = std::get_if<TaskPtr>(&change.state);
+  return task != nullptr ? *task : nullptr;
 }
 
-template <>
-StatePtr<Object> state_after<Object>(const Change& change) {
-  return row_of(change.kind).is_named() ? std::make_shared<const Object>(change.kind, change.state) : nullptr;
+StatePtr<Object> state_after(const Object& before, const Change& change) {
+  return change.kind == before.kind() ? std::make_shared<const Object>(change.kind, change.state) : nullptr;
 }
 
 // The state after the record, if the record touched this aggregate.
@@ -55,7 +53,7 @@ void follow(AggregateWriter<State>& writer, const ProposalResult& result) {
   if (!result.record) return;
   for (const FoldedChange& folded : result.record->changes)
     if (folded.change.id == writer.state()->id())
-      if (auto state = state_after<State>(folded.change)) writer.changed(std::move(state));
+      if (auto state = state_after(*writer.state(), folded.change)) writer.changed(std::move(state));
 }
 
 template <class State>
@@ -85,7 +83,6 @@ AggregateActor<State> spawn_aggregate(caf::local_actor& parent, AggregateArgs ar
 }
 
 template AggregateActor<Task> spawn_aggregate<Task>(caf::local_actor&, AggregateArgs);
-template AggregateActor<Cluster> spawn_aggregate<Cluster>(caf::local_actor&, AggregateArgs);
 template AggregateActor<Object> spawn_aggregate<Object>(caf::local_actor&, AggregateArgs);
 
 }  // namespace skein

@@ -1,5 +1,5 @@
-// The aggregate actor: the writer of an aggregate that is mostly passive (a task, the cluster, or an Object: a
-// network, a secret, a config).
+// The aggregate actor: the writer of an aggregate that is mostly passive (a task, or an Object: the cluster, a
+// singleton, a network, a secret, a config, a volume).
 //
 // stands for   one aggregate on the leader while something concerns it ("virtual actor"), then the next one
 // receives     Wake<State>       from its parent only: the aggregate it stands for from here on, and a decision to make
@@ -31,6 +31,10 @@ struct Wake {
 template <class State>
 using AggregateActor = serves<void(Wake<State>), void(Ask<State>), void(ProposalResult)>;
 
+// Singletons share the id of the cluster.
+inline std::string key_in_pool(const Object& object) { return object.id() + static_cast<char>(object.kind()); }
+inline const std::string& key_in_pool(const Task& task) { return task.id(); }
+
 struct AggregateArgs {
   LeadLog log;
   WorldPtr world;
@@ -40,11 +44,9 @@ template <class State>
 AggregateActor<State> spawn_aggregate(caf::local_actor& parent, AggregateArgs args);
 
 extern template AggregateActor<Task> spawn_aggregate<Task>(caf::local_actor&, AggregateArgs);
-extern template AggregateActor<Cluster> spawn_aggregate<Cluster>(caf::local_actor&, AggregateArgs);
 extern template AggregateActor<Object> spawn_aggregate<Object>(caf::local_actor&, AggregateArgs);
 
 }  // namespace skein
 
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Wake<skein::Task>)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Wake<skein::Cluster>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Wake<skein::Object>)

@@ -26,7 +26,7 @@ class AggregatePool {
   AggregatePool& operator=(const AggregatePool&) = delete;
   ~AggregatePool() { release_spares(); }
 
-  // `state` is read only if the aggregate is at rest.
+  // `id` is key_in_pool(*state). `state` is read only if the aggregate is at rest.
   void ask(const std::string& id, const std::shared_ptr<const State>& state, Ask<State> ask) {
     if (!std::exchange(uses_spares_, true)) spares_->join();
     auto [at, fresh] = active_.try_emplace(id);

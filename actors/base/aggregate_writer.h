@@ -26,10 +26,11 @@ inline Outcome accepted(const std::string& command_id, std::uint64_t index, cons
   return outcome;
 }
 
-// What the caller is told about a proposal's end.
+// What the caller is told about a proposal's end. Without `object_id`, the object is that of the first event.
 inline Outcome outcome_of(const std::string& command_id, const ProposalResult& result, const std::string& object_id) {
   if (result.code != Errc::ok) return refused(command_id, {result.code, result.text});
-  return accepted(command_id, result.record->record->index(), object_id);
+  const Record& record = *result.record->record;
+  return accepted(command_id, record.index(), object_id.empty() ? record.events(0).id() : object_id);
 }
 
 template <class State>

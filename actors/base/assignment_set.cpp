@@ -50,18 +50,18 @@ void add_credentials(const World& world, AssignedTask& assigned) {
 // The home of any service counts, because the node has one volume of that name. With volumes.wait, a task that is not
 // on its home was placed before a release. It gets the index 1, so that a node which has lost the data rejects it.
 // A task that follows no home may use what its node has, but must not create a volume that is elsewhere.
-TaskForNode with_volume_homes(TaskForNode item, const ClusterPtr& cluster) {
+TaskForNode with_volume_homes(TaskForNode item, const ClusterPtr& cluster, const Storage& storage) {
   const ServiceSpec& spec = item.spec->spec();
-  if (!cluster || cluster->volumes().empty() || spec.task().container().mounts().empty()) return item;
+  if (storage.volumes().empty() || spec.task().container().mounts().empty()) return item;
   const bool is_disposable = service::has_disposable_volumes(spec);
   const bool waits = !is_disposable && settings::is_on(cluster->spec(), settings::kVolumesWait);
   for (const service::LocalVolume& volume : service::plain_volumes(spec, item.task->slot())) {
-    const VolumeHome* own = volume_homes::find(*cluster, {volume.name, spec.name()});
+    const VolumeHome* own = volume_homes::find(storage, {volume.name, spec.name()});
     const bool follows = !service::is_global(spec) && service::follows(spec, volume);
     AssignedVolumeHome told;
     told.set_volume(volume.name);
     std::string elsewhere;
-    for (const VolumeHome* home : volume_homes::of_volume(*cluster, volume.name)) {
+    for (const VolumeHome* home : volume_homes::of_volume(storage, volume.name)) {
       if (home->node_id().empty() || (is_disposable && home == own)) continue;
       if (home->node_id() == item.task->node_id()) told.set_index(std::max(told.index(), home->index()));
       elsewhere = home->hostname();

@@ -42,7 +42,7 @@ TaskForNode with_node_networks(TaskForNode item, FindNetwork network) {
 }
 
 // Adds the plain volumes whose data the task expects on its node. `cluster` may be null.
-TaskForNode with_volume_homes(TaskForNode item, const ClusterPtr& cluster);
+TaskForNode with_volume_homes(TaskForNode item, const ClusterPtr& cluster, const Storage& storage);
 
 bool is_serving(const Task& task);  // on a network
 

@@ -7,6 +7,8 @@ namespace skein {
 void CommandLedger::start(const LeaderSeed& seed, WorldPtr world) {
   world_ = std::move(world);
   cluster_ = seed.cluster;
+  value_key_payload_ = seed.singletons.get<HiddenValuesKey>()->value_key_payload();
+  has_read_keys_ = false;
   for (const RememberedCommand& command : seed.commands)
     if (!accesses_.restore(command)) done_.restore(command);
 }
@@ -14,18 +16,22 @@ void CommandLedger::start(const LeaderSeed& seed, WorldPtr world) {
 void CommandLedger::follow(const FoldedRecord& record) {
   done_.note(*record.record);
   accesses_.note(*record.record);
-  for (const FoldedChange& folded : record.changes)
-    if (const auto* cluster = std::get_if<ClusterPtr>(&folded.change.state)) cluster_ = *cluster;
+  for (const FoldedChange& folded : record.changes) {
+    const auto* cluster = std::get_if<ClusterPtr>(&folded.change.state);
+    const auto* key = std::get_if<StatePtr<HiddenValuesKey>>(&folded.change.state);
+    if (cluster != nullptr) cluster_ = *cluster;
+    if (key != nullptr) value_key_payload_ = (*key)->value_key_payload();
+    if (cluster != nullptr || key != nullptr) has_read_keys_ = false;
+  }
 }
 
 // Any secret of the cluster that readers of the log cannot get will do. The key of hidden values is never replaced,
 // but a cluster may have none.
 void CommandLedger::read_keys() {
-  const ClusterPtr cluster = std::exchange(cluster_, nullptr);
-  if (!cluster || !world_->payload) return;
+  if (std::exchange(has_read_keys_, true) || !cluster_ || !world_->payload) return;
   keys_.clear();
   for (const std::string& digest :
-       {cluster->value_key_payload(), cluster->root_ca_key_payload(), cluster->manager_token_payload()})
+       {value_key_payload_, cluster_->root_ca_key_payload(), cluster_->manager_token_payload()})
     if (!digest.empty())
       if (const Result<Payload> key = world_->payload(digest)) keys_.push_back({digest, key->data()});
 }

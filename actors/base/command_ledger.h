@@ -54,7 +54,9 @@ class CommandLedger {
   bool is_other_command(const Command& command);
 
   WorldPtr world_;
-  ClusterPtr cluster_;                // whose keys are not read yet; else null
+  ClusterPtr cluster_;
+  std::string value_key_payload_;
+  bool has_read_keys_ = false;
   std::vector<FingerprintKey> keys_;  // the first is for new fingerprints
   CommandMemory done_;
   AccessMemory accesses_;

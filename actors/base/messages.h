@@ -39,6 +39,7 @@ struct LeaderSeed {
   Term term;
   LogIndex index;  // of that record
   ClusterPtr cluster;
+  Singletons singletons;
   std::vector<NodePtr> nodes;
   std::vector<ServicePtr> services;
   std::vector<std::pair<TaskPtr, SpecPtr>> tasks;
@@ -46,9 +47,6 @@ struct LeaderSeed {
   std::vector<Object> objects;  // of the generic kinds (events/views/aggregates.h)
   std::vector<RememberedCommand> commands;
   std::vector<std::string> removed_nodes;
-  std::vector<AccessToken> access_tokens;
-  Erasures erasures;
-  std::vector<Problem> problems;
   std::vector<ServiceImages> service_images;
   std::uint32_t log_level = 0;
   std::shared_ptr<const std::vector<plan::FreedAddress>> freed_addresses;
@@ -92,7 +90,7 @@ struct StateChanged {
 
 // The actor of an aggregate at rest has nothing to do. It may stand for another one if nothing was sent to it since.
 struct Passivated {
-  std::string id;
+  std::string id;             // key_in_pool()
   std::uint64_t handled = 0;  // asks it has taken in, in all its lives
 };
 
@@ -105,9 +103,18 @@ struct AskTask {
 // For any other aggregate, by way of the leadership actor.
 struct AskAggregate {
   std::string id;
-  std::variant<Ask<Cluster>, Ask<Node>, Ask<Service>, Ask<Object>> ask;
+  std::variant<Ask<Node>, Ask<Service>, Ask<Object>> ask;
   Aggregate kind = Aggregate::log;  // of the Object
 };
+// For any kind but nodes, services and tasks. The cluster and the singletons are found without their id.
+template <class State>
+AskAggregate ask_object(Aggregate kind, std::string id, Ask<State> ask) {
+  auto decide = [typed = std::move(ask.decide)](const Object& object, const DecideContext& context) {
+    return typed(*object.as<State>(), context);
+  };
+  return {std::move(id), Ask<Object>{std::move(decide), std::move(ask.origin), std::move(ask.reply)}, kind};
+}
+inline AskAggregate ask_cluster(Ask<Cluster> ask) { return ask_object(Aggregate::cluster, {}, std::move(ask)); }
 struct CommandEnded {
   Term term;  // it was begun in
   Outcome outcome;
@@ -198,7 +205,6 @@ using AggregateRouter = serves<void(AskAggregate)>;
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Lead)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Folded)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Submit)
-CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Ask<skein::Cluster>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Ask<skein::Node>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Ask<skein::Service>)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::Ask<skein::Task>)

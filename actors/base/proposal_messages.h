@@ -53,6 +53,8 @@ struct HandOver {};  // of the lead, to the manager that is best prepared; nothi
 // Tells the log whether to hide values, and with which key. Sent before the first proposal of the term.
 struct ValuePolicy {
   ClusterPtr cluster;
+  std::string key_payload;  // of HiddenValuesKey
+  bool has_had_backup = false;
   Term term;
 };
 using ProposalTaker = serves<void(Propose), void(ChangePeers), void(HandOver), void(ValuePolicy)>;

@@ -5,8 +5,6 @@
 #include <algorithm>
 
 #include "actors/plan/network/attachments.h"
-#include "events/domain/access.h"
-#include "events/domain/erasure.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/object_limits.h"
 #include "events/domain/spec/route_labels.h"
@@ -26,8 +24,7 @@ typename Map::mapped_type find_or_null(const Map& map, std::string_view id) {
 
 Admission::Admission(const LeaderSeed& seed)
     : cluster_{seed.cluster},
-      access_tokens_{seed.access_tokens},
-      erasures_{seed.erasures},
+      singletons_{seed.singletons},
       log_level_{seed.log_level},
       nodes_{std::make_shared<const NodeTable>(seed.nodes)},
       node_count_{seed.nodes.size()},
@@ -52,6 +49,7 @@ void Admission::follow(const Change& change) {
     case Aggregate::network:
       return follow_network(change);
     default:
+      singletons_.follow(change.kind, change.state);
       if (row_of(change.kind).generic) follow_named(change, Object{change.kind, change.state}, objects_);
   }
 }
@@ -65,25 +63,6 @@ Result<void> Admission::check_can_manage(const NodeDescription& node) const {
   return Refusal{Errc::failed_precondition,
                  "node " + node.hostname() + " runs skein " + node.engine_version() +
                      ", which cannot read the log of this swarm; update it before it becomes a manager"};
-}
-
-bool Admission::follow_tokens(const Event& event) {
-  if (!event.has_access_token_created() && !event.has_access_token_removed()) return false;
-  access::evolve(access_tokens_, event);
-  return true;
-}
-
-bool Admission::follow_erasures(const Event& event, const Record& record) {
-  if (!event.has_values_erased() && !event.has_node_described() && !event.has_node_removed()) return false;
-  const int orders = erasures_.outputs_size();
-  erasure::evolve(erasures_, event, {record.index(), record.at_ns()});
-  return erasures_.outputs_size() != orders;
-}
-
-google::protobuf::RepeatedPtrField<OutputErasure> Admission::output_erasures() const {
-  auto orders = erasures_.outputs();
-  for (OutputErasure& order : orders) order.clear_nodes();
-  return orders;
 }
 
 void Admission::follow_node(const Change& change) {
@@ -226,8 +205,8 @@ Result<std::shared_ptr<const Command>> Admission::with_contents(std::shared_ptr<
       creates ? *pinned->mutable_create_service()->mutable_spec() : *pinned->mutable_update_service()->mutable_spec();
   if (!cluster_ || !(command->create_service().keeps_contents() || command->update_service().keeps_contents())) {
     file_versions::pin(spec, before, file_finder());
-  } else if (auto kept = file_versions::keep_pins(spec, *cluster_, file_finder()); !kept) {
-    return kept.refusal();
+  } else if (auto pins = file_versions::keep_pins(spec, *kept(), file_finder()); !pins) {
+    return pins.refusal();
   }
   return std::shared_ptr<const Command>{std::move(pinned)};
 }
@@ -258,7 +237,7 @@ Result<void> Admission::check_references(const ServiceSpec& spec) const {
     return Refusal{Errc::failed_precondition, "service needs ingress network, but no ingress network is present"};
   if (Result<void> ok = check_files(spec.task().container().secrets(), Aggregate::secret); !ok) return ok;
   if (Result<void> ok = check_files(spec.task().container().configs(), Aggregate::config); !ok) return ok;
-  return cluster_ ? file_versions::check_pins(spec, *cluster_, file_finder()) : Result<void>{};
+  return cluster_ ? file_versions::check_pins(spec, *kept(), file_finder()) : Result<void>{};
 }
 
 Result<void> Admission::check_replicas(const std::string& service_id, const ServiceSpec& spec) const {
@@ -348,6 +327,8 @@ std::vector<Object> Admission::objects(Aggregate kind) const {
 }
 
 Object Admission::object(Aggregate kind, std::string_view id) const {
+  if (kind == Aggregate::cluster) return {kind, cluster_};
+  if (row_of(kind).is_singleton()) return {kind, singletons_.of(kind)};
   if (kind == Aggregate::network) return {kind, network(id)};
   const auto found = objects_.find(id);
   return found != objects_.end() && found->second.kind() == kind ? found->second : Object{};

@@ -31,10 +31,9 @@ class Admission {
   void follow(const Change& change);
 
   const ClusterPtr& cluster() const { return cluster_; }  // null: there is none yet
-  const std::vector<AccessToken>& access_tokens() const { return access_tokens_; }
-  google::protobuf::RepeatedPtrField<OutputErasure> output_erasures() const;  // for the nodes
-  bool follow_tokens(const Event& event);                                     // true: it has changed them
-  bool follow_erasures(const Event& event, const Record& record);             // true: output_erasures() has changed
+  const Singletons& singletons() const { return singletons_; }
+  StoragePtr storage() const { return singletons_.get<Storage>(); }
+  StatePtr<KeptContents> kept() const { return singletons_.get<KeptContents>(); }
   void follow_log_level(const Event& event);
   std::uint32_t log_level() const { return log_level_; }
   // Refused: the node's release cannot read the log, so its daemon would end if it became a manager.
@@ -44,7 +43,7 @@ class Admission {
   ServicePtr service(std::string_view id) const;  // null: there is none; likewise below
   NetworkPtr network(std::string_view id) const;
   FilePtr file(Aggregate kind, std::string_view id) const;   // a secret or a config
-  Object object(Aggregate kind, std::string_view id) const;  // a network, or of a generic kind; empty: there is none
+  Object object(Aggregate kind, std::string_view id) const;  // of a kind for ask_object(); empty: there is none
   std::vector<Object> objects(Aggregate kind) const;         // of a generic kind
 
   const IdMap<ServicePtr>& services() const { return services_; }  // by id
@@ -106,8 +105,7 @@ class Admission {
   void each_spec(const Visit& visit) const;  // of services, also of those that a command under way may create or update
 
   ClusterPtr cluster_;
-  std::vector<AccessToken> access_tokens_;
-  Erasures erasures_;
+  Singletons singletons_;
   std::uint32_t log_level_;
   std::shared_ptr<const NodeTable> nodes_;
   std::size_t node_count_ = 0;

@@ -101,17 +101,12 @@ void log_certificate_event(const FoldedRecord& record, const Event& event) {
     spdlog::info("certificates: issued host={} serial={}", state.spec().name(), state.facts().serial());
 }
 
-bool is_of_certifier(const Event& event) {
-  return aggregate_of(event) == Aggregate::certificate || event.has_site_root_created() ||
-         event.has_acme_key_created() || event.has_acme_account_changed();
-}
-
 void follow_for_certificates(CertificatesSelf self, const FoldedRecord& record) {
   CertificatesState& state = self->state;
   state.index = record.record->index();
   for (const FoldedChange& folded : record.changes) state.certifier->follow(folded.change);
   for (const Event& event : record.record->events()) {
-    if (!is_of_certifier(event)) continue;
+    if (owner_of(event) != Aggregate::certificate && owner_of(event) != Aggregate::route_authority) continue;
     state.folded = true;
     state.outcome_unknown = false;
     log_certificate_event(record, event);
@@ -124,8 +119,7 @@ void end_certificate_proposal(CertificatesSelf self, const ProposalResult& resul
   state.proposing = false;
   state.outcome_unknown = result.code == Errc::outcome_unknown && !state.folded;
   if (const std::optional<Submit> submit = std::exchange(state.proposed_command, std::nullopt)) {
-    const std::string id = result.record ? result.record->record->events(0).id() : std::string{};
-    submit->reply(outcome_of(submit->command->id(), result, id));
+    submit->reply(outcome_of(submit->command->id(), result, {}));
   } else if (result.code != Errc::ok) {
     if (state.paused_until_ns == 0) spdlog::warn("certificates: a change is not logged error={:?}", result.text);
     state.certifier->undo();
@@ -138,6 +132,7 @@ void end_certificate_proposal(CertificatesSelf self, const ProposalResult& resul
 
 void seed_certifier(plan::Certifier& certifier, const LeaderSeed& seed) {
   if (seed.cluster) certifier.follow({Aggregate::cluster, seed.cluster->id(), false, seed.cluster});
+  certifier.follow({Aggregate::route_authority, {}, false, seed.singletons.get<RouteAuthority>()});
   for (const NodePtr& node : seed.nodes) certifier.follow({Aggregate::node, node->id(), false, node});
   for (const ServicePtr& service : seed.services) certifier.follow({Aggregate::service, service->id(), false, service});
   for (const Object& object : seed.objects) certifier.follow({object.kind(), object.id(), false, object.state()});

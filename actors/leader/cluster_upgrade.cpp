@@ -15,12 +15,12 @@ void ClusterUpgrade::follow(std::uint64_t index) {
   const ClusterPtr& cluster = admission_.cluster();
   if (is_done_ || admission_.log_level() < kLogLevel || !cluster || !label_entry_nodes(index)) return;
   is_done_ = true;
-  if (settings::complete(*cluster).empty()) return;
-  const auto decide = [](const Cluster& now, const DecideContext&) -> Result<Decision> {
-    return settings::complete(now);
+  const bool has_had_backup = admission_.storage()->has_backup();
+  if (settings::complete(*cluster, has_had_backup).empty()) return;
+  const auto decide = [has_had_backup](const Cluster& now, const DecideContext&) -> Result<Decision> {
+    return settings::complete(now, has_had_backup);
   };
-  parts_.ask(
-      {cluster->id(), Ask<Cluster>{decide, own_origin("upgrade", parts_.node_id, index), {}}, Aggregate::cluster});
+  parts_.ask(ask_cluster({decide, own_origin("upgrade", parts_.node_id, index), {}}));
 }
 
 // Without routes, no worker serves any, so none is labelled.

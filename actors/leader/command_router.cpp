@@ -2,6 +2,7 @@
 
 #include <caf/send.hpp>
 #include <set>
+#include <type_traits>
 #include <utility>
 
 #include "actors/base/aggregate_writer.h"
@@ -10,11 +11,9 @@
 #include "events/domain/access.h"
 #include "events/domain/canary.h"
 #include "events/domain/cluster.h"
-#include "events/domain/config.h"
 #include "events/domain/erasure.h"
 #include "events/domain/local_moves.h"
 #include "events/domain/network.h"
-#include "events/domain/secret.h"
 #include "events/domain/settings.h"
 #include "events/domain/tags.h"
 #include "events/domain/volume.h"
@@ -85,9 +84,6 @@ void CommandRouter::submit(const Submit& submit) {
       return create_network(submit);
     case Command::kRemoveNetwork:
       return remove_network(submit);
-    case Command::kCreateSecret:
-    case Command::kCreateConfig:
-      return create_file(submit);
     case Command::kRelabelSecret:
     case Command::kRelabelConfig:
     case Command::kRestoreSecret:
@@ -103,16 +99,12 @@ void CommandRouter::submit(const Submit& submit) {
       return finish_erasure(submit);
     case Command::kLogAccess:
       return log_access(submit);
-    case Command::kCreateAccessToken:
-      return create_token(submit);
-    case Command::kRemoveAccessToken:
-      return remove_token(submit);
     case Command::kCreateVolume:
       return create_volume(submit);
     case Command::kReleaseVolume:
       return release_volume(submit);
     default:
-      return refuse(submit, refusal_without_taker(*submit.command));
+      return submit_by_row(submit);
   }
 }
 
@@ -132,7 +124,11 @@ void CommandRouter::refuse(const Submit& submit, const Refusal& why) const {
 
 template <class State, class Decide>
 void CommandRouter::ask(const Submit& submit, const std::string& id, Aggregate kind, Decide decide) {
-  parts_.ask({id, Ask<State>{std::move(decide), origin_of(submit, parts_.node_id), submit.reply}, kind});
+  Ask<State> asked{std::move(decide), origin_of(submit, parts_.node_id), submit.reply};
+  if constexpr (std::is_constructible_v<decltype(AskAggregate::ask), Ask<State>>)
+    parts_.ask({id, std::move(asked), kind});
+  else
+    parts_.ask(ask_object(kind, id, std::move(asked)));
 }
 
 template <class State, class Decide>
@@ -143,10 +139,22 @@ void CommandRouter::create_object(const Submit& submit, Aggregate kind, const st
   creator_.create(submit, state.id(), [&](const DecideContext& context) { return decide(state, context); });
 }
 
-template <class State, class Decide>
-void CommandRouter::ask_object(const Submit& submit, const std::string& id, Aggregate kind, Decide decide) {
-  ask<Object>(submit, id, kind, [decide = std::move(decide)](const Object& object, const DecideContext& context) {
-    return decide(*object.as<State>(), context);
+void CommandRouter::submit_by_row(const Submit& submit) {
+  const AggregateRow& row = row_of(owner_of(*submit.command));
+  if (row.decide == nullptr) return refuse(submit, refusal_without_taker(*submit.command));
+  const bool creates = row.has_table() && !object_id_in(*submit.command);
+  const std::string id = creates ? creator_.new_id() : object_id_in(*submit.command).value_or("");
+  const auto decide = [&row, id, kept = submit.command, by = submit.caller.principal](const Object& object,
+                                                                                      const DecideContext& context) {
+    return row.decide(object.state(), id, *kept, {context.now, context.rng, by});
+  };
+  if (!creates) return ask<Object>(submit, id, row.kind, decide);
+  creator_.create(submit, id, [&](const DecideContext& context) -> Result<Decision> {
+    Result<Decision> decision = decide({}, context);
+    if (!decision) return decision;
+    const std::string& name = row.created_name(decision->events.front());
+    if (Result<void> free = admission_.claim_name(submit.command->id(), row.kind, name); !free) return free.refusal();
+    return decision;
   });
 }
 
@@ -181,39 +189,25 @@ void CommandRouter::finish_erasure(const Submit& submit) {
   creator_.create(submit, command.node_id(), [&](const DecideContext&) { return erasure::decide(command); });
 }
 
-void CommandRouter::create_token(const Submit& submit) {
-  const CreateAccessToken& command = submit.command->create_access_token();
-  const std::string& name = command.token().name();
-  if (!admission_.claims().take_name(submit.command->id(), Aggregate::log, name))
-    return refuse(submit, {Errc::already_exists, "a token for " + name + " is being created"});
-  creator_.create(submit, name, [&](const DecideContext& context) {
-    return access::decide(admission_.access_tokens(), command, submit.caller.principal, context);
-  });
-}
-
-void CommandRouter::remove_token(const Submit& submit) {
-  const RemoveAccessToken& command = submit.command->remove_access_token();
-  creator_.create(submit, command.name(),
-                  [&](const DecideContext&) { return access::decide(admission_.access_tokens(), command); });
-}
-
 // ---- cluster -------------------------------------------------------------------------------------------------------
 
+// Users read the revision of the joined cluster (events/views/singletons.h), and send it back with an update.
 void CommandRouter::submit_to_cluster(const Submit& submit) {
   const bool founding = submit.command->has_found_cluster();
   if (!founding && !admission_.cluster()) return refuse(submit, {Errc::not_found, "the swarm is not initialized yet"});
-  const std::string id = founding ? submit.command->found_cluster().cluster_id() : admission_.cluster()->id();
-  ask<Cluster>(submit, id, Aggregate::cluster,
-               [kept = submit.command](const Cluster& current, const DecideContext& context) {
+  const std::uint64_t shown = admission_.singletons().join({}, Cluster::kVolumesFieldNumber).revision();
+  ask<Cluster>(submit, submit.command->found_cluster().cluster_id(), Aggregate::cluster,
+               [kept = submit.command, shown](Cluster current, const DecideContext& context) {
                  if (kept->has_change_setting()) return settings::decide(current, kept->change_setting());
-                 return kept->has_found_cluster() ? cluster::decide(current, kept->found_cluster(), context)
-                                                  : cluster::decide(current, kept->update_cluster(), context);
+                 if (kept->has_found_cluster()) return cluster::decide(current, kept->found_cluster(), context);
+                 current.set_revision(std::max(current.revision(), shown));
+                 return cluster::decide(current, kept->update_cluster(), context);
                });
 }
 
 void CommandRouter::change_tags(const Submit& submit) {
   if (!admission_.cluster()) return refuse(submit, {Errc::not_found, "the swarm is not initialized yet"});
-  ask<Cluster>(submit, admission_.cluster()->id(), Aggregate::cluster,
+  ask<Cluster>(submit, {}, Aggregate::cluster,
                [kept = submit.command, by = submit.caller.principal](const Cluster& now, const DecideContext& context) {
                  return kept->has_create_tag() ? tags::decide(now, kept->create_tag(), by, context)
                                                : tags::decide(now, kept->remove_tag());
@@ -234,9 +228,9 @@ void CommandRouter::create_volume(const Submit& submit) {
   if (all.size() >= volume::kVolumesMax)
     return refuse(submit, {Errc::exhausted, "a cluster has at most 1000 volumes of the driver skein"});
   std::set<std::string> homes;
-  for (const VolumeHome* home : volume_homes::of_volume(*admission_.cluster(), command.spec().name()))
+  for (const VolumeHome* home : volume_homes::of_volume(*admission_.storage(), command.spec().name()))
     if (!home->node_id().empty()) homes.insert(home->node_id());
-  if (homes.size() > (from_name.empty() ? 1U : 0U) || local_moves::find(*admission_.cluster(), command.spec().name()))
+  if (homes.size() > (from_name.empty() ? 1U : 0U) || local_moves::find(*admission_.storage(), command.spec().name()))
     return refuse(submit, {Errc::conflict, "services own plain volumes named " + command.spec().name() +
                                                " that it cannot adopt; see \"skein volume owners\""});
   create_object<ClusterVolume>(
@@ -252,8 +246,8 @@ void CommandRouter::release_volume(const Submit& submit) {
   const bool service_exists = std::ranges::any_of(admission_.services(), [&](const auto& entry) {
     return entry.second->spec().name() == submit.command->release_volume().service();
   });
-  ask<Cluster>(submit, admission_.cluster()->id(), Aggregate::cluster,
-               [kept = submit.command, to, service_exists](const Cluster& current, const DecideContext&) {
+  ask<Storage>(submit, {}, Aggregate::storage,
+               [kept = submit.command, to, service_exists](const Storage& current, const DecideContext&) {
                  return volume_homes::decide(current, kept->release_volume(), to.get(), service_exists);
                });
 }
@@ -335,28 +329,16 @@ void CommandRouter::remove_network(const Submit& submit) {
   const network::NetworkUse known = admission_.use_of_network(id);
   admission_.claims().remove(submit.command->id(), id);
   const auto ask = [this, submit, id](const network::NetworkUse& use) {
-    ask_object<Network>(submit, id, Aggregate::network,
-                        [kept = submit.command, use](const Network& state, const DecideContext& context) {
-                          return network::decide(state, kept->remove_network(), use, context);
-                        });
+    this->ask<Network>(submit, id, Aggregate::network,
+                       [kept = submit.command, use](const Network& state, const DecideContext& context) {
+                         return network::decide(state, kept->remove_network(), use, context);
+                       });
   };
   if (!known.services.empty() || !known.tasks.empty()) return ask(known);
   parts_.read([self = parts_.self, term = parts_.log.term, id, ask](const View& view) {
     network::NetworkUse use;
     use.tasks = plan::outdated_users_of_network(view, id);
     caf::anon_send(self, Resume{term, [ask, use] { ask(use); }});
-  });
-}
-
-// ---- secrets and configs -------------------------------------------------------------------------------------------
-
-void CommandRouter::create_file(const Submit& submit) {
-  const Command& command = *submit.command;
-  const bool secret = command.has_create_secret();
-  const FileSpec& spec = secret ? command.create_secret().spec() : command.create_config().spec();
-  create_object<File>(submit, aggregate_of(command), spec.name(), [&](const File& file, const DecideContext& context) {
-    return secret ? secret::decide(file, command.create_secret(), context)
-                  : config::decide(file, command.create_config(), context);
   });
 }
 

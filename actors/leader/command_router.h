@@ -3,8 +3,10 @@
 //   services                 ServiceCommands
 //   changes of secrets and configs: FileCommands
 //   a new object of any other kind: ObjectCreator, after its name was claimed
-//   accesses, and tokens for readers: also ObjectCreator, because no aggregate changes
+//   accesses: also ObjectCreator, because no aggregate changes
 //   everything else          the actor of the aggregate that changes, with the facts from the admission that it needs
+//
+// A command that needs no facts has no case here: `decide` of its row (events/views/aggregates.h) takes it.
 //
 // Part of the leadership actor; used on its thread only. A command is answered once, through its Submit::reply.
 #pragma once
@@ -38,18 +40,15 @@ class CommandRouter {
  private:
   template <class State, class Decide>
   void ask(const Submit& submit, const std::string& id, Aggregate kind, Decide decide);
-  // For networks and the generic kinds. Both call decide(const State&, const DecideContext&).
+  // For networks and volumes. Calls decide(const State&, const DecideContext&).
   template <class State, class Decide>
   void create_object(const Submit& submit, Aggregate kind, const std::string& name, const Decide& decide);
-  template <class State, class Decide>
-  void ask_object(const Submit& submit, const std::string& id, Aggregate kind, Decide decide);
   void refuse(const Submit& submit, const Refusal& why) const;
 
+  void submit_by_row(const Submit& submit);
   void log_access(const Submit& submit);
   void erase_values(const Submit& submit);
   void finish_erasure(const Submit& submit);
-  void create_token(const Submit& submit);
-  void remove_token(const Submit& submit);
   void submit_to_cluster(const Submit& submit);
   void create_volume(const Submit& submit);
   void release_volume(const Submit& submit);
@@ -60,7 +59,6 @@ class CommandRouter {
   void join_node(const Submit& submit);
   void create_network(const Submit& submit);
   void remove_network(const Submit& submit);
-  void create_file(const Submit& submit);
 
   const CommandParts parts_;
   Admission& admission_;

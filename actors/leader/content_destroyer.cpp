@@ -96,7 +96,7 @@ ContentDestroyer::Destruction destruction_of(const View& view, const kept_conten
     result.remains.push_back(why_it_remains(*version, its.reasons));
     result.holders.insert(its.service_ids.begin(), its.service_ids.end());
   }
-  result.decision = kept_contents::drop(*view.cluster(), unused, current);
+  result.decision = kept_contents::drop(*view.kept_contents(), unused, current);
   return result;
 }
 
@@ -108,11 +108,12 @@ ContentDestroyer::ContentDestroyer(const CommandParts& parts, Admission& admissi
 }
 
 void ContentDestroyer::follow(const FoldedRecord& record) {
-  if (!admission_.cluster() || admission_.cluster()->kept().empty()) return;
+  if (admission_.kept()->kept().empty()) return;
   const auto may_free_a_version = [this](const FoldedChange& folded) {
     const Change& change = folded.change;
     if (change.kind == Aggregate::service) return destroying_ || holders_.contains(change.id);
-    if (change.kind != Aggregate::task) return change.kind == Aggregate::cluster || change.removed;
+    if (change.kind != Aggregate::task)
+      return change.kind == Aggregate::cluster || change.kind == Aggregate::kept_contents || change.removed;
     const Task& task = *std::get<TaskPtr>(change.state);
     return !is_live(task) && (destroying_ || holders_.contains(task.service_id()));
   };
@@ -121,7 +122,7 @@ void ContentDestroyer::follow(const FoldedRecord& record) {
 
 void ContentDestroyer::look_soon() {
   if (destroying_) changed_meanwhile_ = true;
-  if (destroying_ || look_queued_ || !admission_.cluster() || admission_.cluster()->kept().empty()) return;
+  if (destroying_ || look_queued_ || admission_.kept()->kept().empty()) return;
   look_queued_ = true;
   caf::delayed_anon_send(parts_.self, kDestroyDelay, Resume{parts_.log.term, [this] { look(); }});
 }
@@ -131,7 +132,7 @@ void ContentDestroyer::look() {
   holders_.clear();
   const WallTime now = parts_.world->clock->now();
   const kept_contents::Expiry expiry =
-      kept_contents::expiry(*admission_.cluster(), now.ns, parts_.world->jump_before(now));
+      kept_contents::expiry(*admission_.kept(), *admission_.cluster(), now.ns, parts_.world->jump_before(now));
   if (expiry.next_ns != 0) look_at_expiry(expiry.next_ns);
   if (!expiry.expired.empty()) destroy_expired();
 }
@@ -164,7 +165,8 @@ void ContentDestroyer::destroy_expired() {
     if (!may) return reply(refused({}, may.refusal()));
     const WallTime now = parts_.world->clock->now();
     const auto decide = [now, jump = parts_.world->jump_before(now)](const View& view) {
-      return destruction_of(view, kept_contents::expiry(*view.cluster(), now.ns, jump).expired, false);
+      return destruction_of(view, kept_contents::expiry(*view.kept_contents(), *view.cluster(), now.ns, jump).expired,
+                            false);
     };
     read(decide, [this, reply](const Destruction& destruction) {
       holders_ = destruction.holders;
@@ -179,7 +181,7 @@ void ContentDestroyer::purge(const Submit& submit) {
   admission_.content_gate().enter(id, ContentGate::Use::exclusive, [this, submit](const Result<void>& may) {
     if (!may) return submit.reply(refused(submit.command->id(), may.refusal()));
     const auto decide = [command = submit.command](const View& view) {
-      return destruction_of(view, kept_contents::concerned_by(*view.cluster(), *command), true);
+      return destruction_of(view, kept_contents::concerned_by(*view.kept_contents(), *command), true);
     };
     read(decide, [this, submit](const Destruction& destruction) {
       propose(destruction.decision, origin_of(submit, parts_.node_id),
@@ -201,9 +203,8 @@ void ContentDestroyer::read(std::function<Destruction(const View&)> decide,
 }
 
 void ContentDestroyer::propose(const Decision& decision, Origin origin, Reply reply) {
-  const auto decide = [decision](const Cluster&, const DecideContext&) -> Result<Decision> { return decision; };
-  parts_.ask(
-      {admission_.cluster()->id(), Ask<Cluster>{decide, std::move(origin), std::move(reply)}, Aggregate::cluster});
+  const auto decide = [decision](const KeptContents&, const DecideContext&) -> Result<Decision> { return decision; };
+  parts_.ask(ask_object<KeptContents>(Aggregate::kept_contents, {}, {decide, std::move(origin), std::move(reply)}));
 }
 
 }  // namespace skein

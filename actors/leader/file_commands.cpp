@@ -40,11 +40,8 @@ void FileCommands::through_gate(const Submit& submit, ContentGate::Use use, void
 }
 
 void FileCommands::ask(const Submit& submit, const std::string& id, Decide decide) {
-  const auto on_object = [decide = std::move(decide)](const Object& object, const DecideContext& context) {
-    return decide(*object.as<File>(), context);
-  };
-  parts_.ask(
-      {id, Ask<Object>{on_object, origin_of(submit, parts_.node_id), submit.reply}, aggregate_of(*submit.command)});
+  parts_.ask(ask_object<File>(aggregate_of(*submit.command), id,
+                              {std::move(decide), origin_of(submit, parts_.node_id), submit.reply}));
 }
 
 // ---- update --------------------------------------------------------------------------------------------------------
@@ -63,7 +60,7 @@ void FileCommands::compare(const Submit& submit) {
   const file::Update asked = file::update_in(*submit.command);
   const FilePtr file = admission_.file(aggregate_of(*submit.command), asked.id);
   if (!file) return refuse_file_command(submit, no_such_file(*submit.command, asked.id));
-  if (!admission_.cluster() || !file_versions::can_pin(*admission_.cluster(), *file, asked.compare_with))
+  if (!file_versions::can_pin(*admission_.kept(), *file, asked.compare_with))
     return refuse_file_command(submit, {Errc::failed_precondition, "the version to compare with was destroyed"});
   const Result<Payload> stored = parts_.world->payload(asked.compare_with);
   if (!stored) return refuse_file_command(submit, stored.refusal());
@@ -90,10 +87,10 @@ void FileCommands::update(const Submit& submit) {
   std::string same_as = equal_content(*file, *asked.relabel.data);
   const bool held = has_held_service(*file, asked.relabel.alone);
   ask(submit, asked.id,
-      [kept = submit.command, cluster = admission_.cluster(), same_as = std::move(same_as), held](
-          const File& state, const DecideContext& context) {
+      [kept = submit.command, cluster = admission_.cluster(), old = admission_.kept(), same_as = std::move(same_as),
+       held](const File& state, const DecideContext& context) {
         return file::decide_update(file_kind_of(*kept), state, file::update_in(*kept).relabel,
-                                   {*cluster, same_as, held}, context.rng);
+                                   {*cluster, *old, same_as, held}, context.rng);
       });
 }
 
@@ -103,7 +100,7 @@ std::string FileCommands::equal_content(const File& file, const std::string& dat
   std::vector<const Service*> services;
   if (file.has_versions())
     for (const auto& [id, service] : admission_.services()) services.push_back(service.get());
-  for (const std::string& content : file_versions::comparable(*admission_.cluster(), file, services, data.size())) {
+  for (const std::string& content : file_versions::comparable(*admission_.kept(), file, services, data.size())) {
     const Result<Payload> stored = parts_.world->payload(content);
     if (stored && file::same_data(data, stored->data())) return content;
   }
@@ -136,9 +133,9 @@ void FileCommands::restore_now(const Submit& submit) {
   const std::string& id = secret ? command.restore_secret().secret_id() : command.restore_config().config_id();
   const FileSpec& spec = secret ? command.restore_secret().spec() : command.restore_config().spec();
   const std::string& content = secret ? command.restore_secret().content() : command.restore_config().content();
-  const auto decide = [&kind = file_kind_of(command), spec, content, cluster = admission_.cluster()](
-                          const File& state, const DecideContext&) {
-    return file::decide_restore(kind, state, spec, content, *cluster);
+  const auto decide = [&kind = file_kind_of(command), spec, content, kept = admission_.kept()](const File& state,
+                                                                                               const DecideContext&) {
+    return file::decide_restore(kind, state, spec, content, *kept);
   };
   if (!id.empty()) return ask(submit, id, decide);
   if (Result<void> free = admission_.claim_name(command.id(), aggregate_of(command), spec.name()); !free)
@@ -158,9 +155,8 @@ void FileCommands::remove_now(const Submit& submit) {
   const std::vector<std::string> used = admission_.services_using(aggregate_of(command), id);
   if (used.empty()) admission_.claims().remove(command.id(), id);
   ask(submit, id,
-      [&kind = file_kind_of(command), used, cluster = admission_.cluster()](const File& state, const DecideContext&) {
-        return file::decide_remove(kind, state, used, *cluster);
-      });
+      [&kind = file_kind_of(command), used, cluster = admission_.cluster(), kept = admission_.kept()](
+          const File& state, const DecideContext&) { return file::decide_remove(kind, state, used, *cluster, *kept); });
 }
 
 }  // namespace skein

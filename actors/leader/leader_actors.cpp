@@ -44,11 +44,10 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
       term_{args_.seed->term},
       admission_{*args_.seed},
       task_spares_{new_spares<Task>(args_)},
-      cluster_pool_{parent_, PassivationSink{args_.self}, new_spares<Cluster>(args_)},
       object_pool_{parent_, PassivationSink{args_.self}, new_spares<Object>(args_)} {
   read_ = args_.seed->read;
   index_ = args_.seed->index.value();
-  if (admission_.cluster()) caf::anon_send(args_.log.actor, ValuePolicy{admission_.cluster(), term_});
+  if (admission_.cluster()) send_value_policy();
   root_change_.follow(admission_.cluster(), args_.seed->nodes);
   term_actors_.emplace(TermStart{parent_, args_.node_id, args_.world, args_.log, args_.self, args_.table, args_.seed});
   images_.emplace(command_parts(), args_.seed->service_images);
@@ -63,7 +62,6 @@ LeaderActors::LeaderActors(caf::local_actor& parent, GroupArgs args)
 LeaderActors::~LeaderActors() {
   for (const auto& [id, actor] : node_actors_) end_actor(actor);
   for (const auto& [id, actor] : service_actors_) end_actor(actor);
-  cluster_pool_.end();
   object_pool_.end();
 }
 
@@ -119,7 +117,7 @@ TaskForNode LeaderActors::for_node(const TaskPtr& task, const SpecPtr& spec, boo
   TaskForNode item = with_files(
       task, spec, [&](const std::string& id) { return admission_.file(Aggregate::secret, id); },
       [&](const std::string& id) { return admission_.file(Aggregate::config, id); });
-  item = with_volume_homes(images_->with_adopted_image(std::move(item)), admission_.cluster());
+  item = with_volume_homes(images_->with_adopted_image(std::move(item)), admission_.cluster(), *admission_.storage());
   return with_node_networks(std::move(item), [&](const std::string& id) { return admission_.network(id); });
 }
 
@@ -164,8 +162,9 @@ void LeaderActors::tell_nodes() {
   if (const ClusterPtr& cluster = admission_.cluster()) {
     facts.news.set_root_ca_cert_pem(trusted_roots(*cluster));
     facts.news.set_cert_issuer_public_key(cluster->root_rotation().tls().cert_issuer_public_key());
-    for (const AccessToken& token : admission_.access_tokens()) *facts.news.add_access_tokens() = token;
-    *facts.news.mutable_output_erasures() = admission_.output_erasures();
+    *facts.news.mutable_access_tokens() = admission_.singletons().get<AccessTokens>()->access_tokens();
+    *facts.news.mutable_output_erasures() = admission_.singletons().get<Erasures>()->outputs();
+    for (OutputErasure& order : *facts.news.mutable_output_erasures()) order.clear_nodes();
     if (cluster->spec().dispatcher_heartbeat_ns() > 0) facts.heartbeat_ns = cluster->spec().dispatcher_heartbeat_ns();
     facts.default_log = cluster->spec().default_log_driver();
     *facts.news.mutable_image_retention() = tags::image_retention(*cluster);
@@ -283,21 +282,17 @@ void LeaderActors::ask(const AskAggregate& ask) {
     const auto actor = service_actors_.find(ask.id);
     if (actor == service_actors_.end()) return absent(service->reply, service->origin, "service");
     caf::anon_send(actor->second, *service);
-  } else if (const auto* other = std::get_if<Ask<Object>>(&ask.ask)) {
-    Object state = admission_.object(ask.kind, ask.id);
-    if (!state) return absent(other->reply, other->origin, aggregate_name(ask.kind));
-    object_pool_.ask(ask.id, std::make_shared<const Object>(std::move(state)), *other);
   } else {
-    cluster_pool_.ask(
-        ask.id, admission_.cluster() ? admission_.cluster() : std::make_shared<Cluster>(new_object<Cluster>(ask.id)),
-        std::get<Ask<Cluster>>(ask.ask));
+    const auto& other = std::get<Ask<Object>>(ask.ask);
+    Object state = admission_.object(ask.kind, ask.id);
+    if (!state && ask.kind == Aggregate::cluster && !ask.id.empty())  // to be founded
+      state = {ask.kind, std::make_shared<const Cluster>(new_object<Cluster>(ask.id))};
+    if (!state) return absent(other.reply, other.origin, aggregate_name(ask.kind));
+    object_pool_.ask(key_in_pool(state), std::make_shared<const Object>(state), other);
   }
 }
 
-void LeaderActors::passivated(const Passivated& actor) {
-  cluster_pool_.passivated(actor);
-  object_pool_.passivated(actor);
-}
+void LeaderActors::passivated(const Passivated& actor) { object_pool_.passivated(actor); }
 
 void LeaderActors::offers(const ManagerOffer& offer) { caf::anon_send(term_actors_->handles().membership, offer); }
 
@@ -315,7 +310,6 @@ void LeaderActors::follow(const FoldedRecord& record) {
   index_ = record.record->index();
   for (const FoldedChange& change : record.changes) follow(change);
   for (const Event& event : record.record->events()) {
-    if (admission_.follow_tokens(event) || admission_.follow_erasures(event, *record.record)) tell_nodes();
     admission_.follow_log_level(event);
     if (const VolumeLeftBehind& left = event.volume_left_behind(); event.has_volume_left_behind())
       spdlog::warn("volumes: data is left behind volume={:?} service={} node={:?}", left.volume(), left.service(),
@@ -329,6 +323,8 @@ void LeaderActors::follow(const FoldedChange& folded) {
   const NodePtr node_before = change.kind == Aggregate::node ? admission_.nodes()->find(change.id) : nullptr;
   admission_.follow(change);
   if (change.kind == Aggregate::cluster) follow_cluster();
+  if (change.kind == Aggregate::value_key) send_value_policy();
+  if (change.kind == Aggregate::access_tokens || change.kind == Aggregate::erasures) tell_nodes();
   if (change.kind == Aggregate::node) follow_node(change, node_before);
   if (change.kind == Aggregate::service) follow_service(change);
   if (change.kind == Aggregate::task) follow_task(folded);
@@ -337,12 +333,9 @@ void LeaderActors::follow(const FoldedChange& folded) {
 // Asked more than once before it is logged, it changes nothing the second time.
 void LeaderActors::finish_root_change(std::uint64_t cause) {
   if (!root_change_.complete()) return;
-  const ClusterPtr& cluster = admission_.cluster();
-  cluster_pool_.ask(
-      cluster->id(), cluster,
-      Ask<Cluster>{[](const Cluster& state, const DecideContext&) { return cluster::finish_root_rotation(state); },
+  ask(ask_cluster({[](const Cluster& state, const DecideContext&) { return cluster::finish_root_rotation(state); },
                    own_origin("certificates", args_.node_id, cause),
-                   {}});
+                   {}}));
 }
 
 void LeaderActors::follow_cluster() {
@@ -352,7 +345,12 @@ void LeaderActors::follow_cluster() {
   root_change_.follow(cluster, nodes);
   finish_root_change(cluster->revision());
   tell_nodes();
-  caf::anon_send(args_.log.actor, ValuePolicy{cluster, term_});
+  send_value_policy();
+}
+
+void LeaderActors::send_value_policy() const {
+  const std::string& key = admission_.singletons().get<HiddenValuesKey>()->value_key_payload();
+  caf::anon_send(args_.log.actor, ValuePolicy{admission_.cluster(), key, admission_.storage()->has_backup(), term_});
 }
 
 void LeaderActors::follow_node(const Change& change, const NodePtr& before) {

@@ -88,6 +88,7 @@ class LeaderActors {
   void follow(const FoldedChange& folded);
   void finish_root_change(std::uint64_t cause);
   void follow_cluster();
+  void send_value_policy() const;
   void follow_node(const Change& change, const NodePtr& before);
   void follow_service(const Change& change);
   void follow_task(const FoldedChange& folded);
@@ -107,7 +108,6 @@ class LeaderActors {
   IndexedIdMap<ServiceActor> service_actors_;
   std::set<std::string> gone_services_;  // whose actors may still be asked (ServiceCommands::is_updating)
   std::shared_ptr<SpareActors<Task>> task_spares_;
-  AggregatePool<Cluster> cluster_pool_;
   AggregatePool<Object> object_pool_;      // networks, and the generic kinds
   std::optional<CommandRouter> commands_;  // once the networks actor is there
   std::optional<ImageRecorder> images_;    // likewise

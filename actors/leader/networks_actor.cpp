@@ -30,12 +30,9 @@ constexpr std::chrono::minutes kLookAtKeys{10};
 void renew_keys(Self self) {
   const NetworksState& state = self->state;
   if (!state.cluster || !state.news.any_encrypted()) return;
-  self->send(state.args.aggregates,
-             AskAggregate{state.cluster->id(),
-                          Ask<Cluster>{cluster::rotate_network_keys,
-                                       own_origin("networks", state.args.node_id, state.cluster->revision()),
-                                       {}},
-                          Aggregate::cluster});
+  self->send(state.args.aggregates, ask_cluster({cluster::rotate_network_keys,
+                                                 own_origin("networks", state.args.node_id, state.cluster->revision()),
+                                                 {}}));
 }
 
 void follow_cluster(Self self, const ClusterPtr& cluster) {

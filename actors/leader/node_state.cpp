@@ -33,7 +33,7 @@ static std::vector<TaskForNode> tasks_for(const View& view, const std::string& n
         task, view.spec_of(*task), [&](const std::string& id) { return view.secret(id); },
         [&](const std::string& id) { return view.config(id); });
     if (item.spec) item.adopted_image = image_pins::adopt_from_runs(*item.spec, view.images_of(task->service_id()));
-    item = with_volume_homes(std::move(item), view.cluster());
+    item = with_volume_homes(std::move(item), view.cluster(), *view.storage());
     items.push_back(with_node_networks(std::move(item), [&](const std::string& id) { return view.network(id); }));
   }
   return items;

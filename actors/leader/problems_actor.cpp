@@ -202,8 +202,8 @@ ProblemsActor::behavior_type problems_behavior(ProblemsSelf self, const Problems
   std::vector<TaskPtr> tasks;
   tasks.reserve(args.seed->tasks.size());
   for (const auto& [task, spec] : args.seed->tasks) tasks.push_back(task);
-  seed_problem_watch(state.watch.emplace(args.seed->problems, now_ns), args.seed->nodes, args.seed->services,
-                     std::move(tasks), now_ns);
+  seed_problem_watch(state.watch.emplace(*args.seed->singletons.get<ProblemList>(), now_ns), args.seed->nodes,
+                     args.seed->services, std::move(tasks), now_ns);
   state.survey_at_ns = state.round_not_before_ns = now_ns + kProblemRoundPause_ns;  // failover goes first
   advance_problems(self, false);
   return {

@@ -107,7 +107,7 @@ void begin_revert(RevertSelf self, const RevertChecked::Content& checked) {
   const auto decide = [begun, bytes = steps.SerializeAsString()](const Cluster& now, const DecideContext& context) {
     return revert::begin(now, begun, bytes, context);
   };
-  self->send(self->state.args.leadership, AskAggregate{cluster.id(), Ask<Cluster>{decide, origin, submit.reply}});
+  self->send(self->state.args.leadership, ask_cluster({decide, origin, submit.reply}));
 }
 
 void take_revert_command(RevertSelf self, const Submit& submit) {
@@ -146,7 +146,7 @@ void submit_revert_step(RevertSelf self, const Command& command) {
 }
 
 // `reply`: of the command that ends it; may be empty.
-void end_revert(RevertSelf self, const std::string& cluster_id, Origin origin, const Reply& reply) {
+void end_revert(RevertSelf self, Origin origin, const Reply& reply) {
   RevertActorState& state = self->state;
   state.busy = true;
   const RunningRevert& running = *state.running;
@@ -158,10 +158,10 @@ void end_revert(RevertSelf self, const std::string& cluster_id, Origin origin, c
     if (reply) reply(outcome);
     caf::anon_send(me, RevertAnswered{outcome, true});
   };
-  self->send(state.args.leadership, AskAggregate{cluster_id, Ask<Cluster>{decide, std::move(origin), answer}});
+  self->send(state.args.leadership, ask_cluster({decide, std::move(origin), answer}));
 }
 
-void make_revert_move(RevertSelf self, const std::string& cluster_id, const plan::RevertMove& move) {
+void make_revert_move(RevertSelf self, const plan::RevertMove& move) {
   RevertActorState& state = self->state;
   RunningRevert& running = *state.running;
   if (running.done != move.done) {
@@ -169,13 +169,12 @@ void make_revert_move(RevertSelf self, const std::string& cluster_id, const plan
     state.pause = kRevertPauseFirst;
   }
   if (move.kind == plan::RevertMove::Kind::end && !running.failure) running.failure = move.text;
-  if (running.failure)
-    return end_revert(self, cluster_id, own_origin("revert", state.args.node_id, running.logged.index()), {});
+  if (running.failure) return end_revert(self, own_origin("revert", state.args.node_id, running.logged.index()), {});
   if (!state.cancels.empty()) {
     const Submit cancel = state.cancels.back();
     state.cancels.pop_back();
     running.failure = plan::step_failure(*running.steps, move.done, cancel.caller.principal + " cancelled the revert");
-    return end_revert(self, cluster_id, origin_of(cancel, state.args.node_id), cancel.reply);
+    return end_revert(self, origin_of(cancel, state.args.node_id), cancel.reply);
   }
   move.kind == plan::RevertMove::Kind::wait ? read_revert_later(self) : submit_revert_step(self, move.command);
 }
@@ -196,7 +195,7 @@ void on_revert_seen(RevertSelf self, const RevertSeen::Content& seen) {
   state.busy = false;
   if (seen.move) {
     refuse_cancels(self, seen.cluster->revert().id());
-    return make_revert_move(self, seen.cluster->id(), *seen.move);
+    return make_revert_move(self, *seen.move);
   }
   if (seen.cluster && seen.cluster->has_revert()) {
     state.running = load_revert(*state.args.world, seen.cluster->revert());

@@ -106,6 +106,7 @@ void seed_routes(RoutesState& state, const LeaderSeed& seed) {
     follow_for_routes(state, {{kind, id, false, std::move(now)}, nullptr});
   };
   if (seed.cluster) follow(Aggregate::cluster, seed.cluster->id(), seed.cluster);
+  follow(Aggregate::route_authority, {}, seed.singletons.get<RouteAuthority>());
   for (const NodePtr& node : seed.nodes) follow(Aggregate::node, node->id(), node);
   for (const NetworkPtr& network : seed.networks) follow(Aggregate::network, network->id(), network);
   for (const Object& object : seed.objects) follow(object.kind(), object.id(), object.state());

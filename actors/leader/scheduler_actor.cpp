@@ -40,7 +40,7 @@ struct SchedulerState {
   std::optional<VolumePlanRunner> copied_volumes;
   plan::WaitCauses causes;
   IdMap<NodePtr> nodes;
-  std::string cluster_id;
+  bool has_cluster = false;
   bool logs_homes = false;                  // a proposal is under way, or a timer for the next one is armed
   IdMap<plan::WaitingTask> fresh;           // not yet tried
   IdMap<plan::WaitingTask> held;            // found no node so far
@@ -86,15 +86,15 @@ void log_homes(SchedulerSelf self) {
   if (!state.volumes.has_changes() || std::exchange(state.logs_homes, true)) return;
   plan::VolumeHomes::Changes changes = state.volumes.changes();
   const std::uint64_t cause = changes.seen.empty() ? 0 : changes.seen.front().index();
-  auto decide = [changes = std::move(changes)](const Cluster& cluster, const DecideContext&) -> Result<Decision> {
-    return volume_homes::record(cluster, changes.seen, changes.forget);
+  auto decide = [changes = std::move(changes)](const Storage& storage, const DecideContext&) -> Result<Decision> {
+    return volume_homes::record(storage, changes.seen, changes.forget);
   };
   auto reply = [me = SchedulerActor{self}](const Outcome& outcome) {
     caf::anon_send(me, HomesLogged{outcome.code() != 0 || outcome.index() == 0});
   };
   self->send(state.args.leadership,
-             AskAggregate{state.cluster_id,
-                          Ask<Cluster>{std::move(decide), own_origin("scheduler", state.args.node_id, cause), reply}});
+             ask_object<Storage>(Aggregate::storage, {},
+                                 {std::move(decide), own_origin("scheduler", state.args.node_id, cause), reply}));
 }
 
 void on_homes_logged(SchedulerSelf self, HomesLogged logged) {
@@ -105,10 +105,16 @@ void on_homes_logged(SchedulerSelf self, HomesLogged logged) {
 
 void on_cluster(SchedulerSelf self, const ClusterPtr& cluster) {
   if (!cluster) return;
-  self->state.cluster_id = cluster->id();
+  self->state.has_cluster = true;
   self->state.volumes.set_cluster(cluster);
   self->state.copied_volumes->set_cluster(cluster);
-  self->state.causes.cluster_changed(*cluster);
+  queue_again(self);
+}
+
+void on_storage(SchedulerSelf self, const StoragePtr& storage) {
+  self->state.volumes.set_storage(storage);
+  self->state.copied_volumes->set_storage(storage);
+  self->state.causes.storage_changed(*storage);
   queue_again(self);
 }
 
@@ -339,6 +345,7 @@ void start(SchedulerSelf self, const SchedulerArgs& args) {
   plan::VolumePlanner& planner = state.copied_volumes->planner();
   planner.set_restored_at(args.restored_at);
   on_cluster(self, args.seed->cluster);
+  if (state.has_cluster) on_storage(self, args.seed->singletons.get<Storage>());
   for (const Object& object : args.seed->objects)
     if (const auto volume = object.as<ClusterVolume>()) state.copied_volumes->set_volume(volume, false);
   for (const NodePtr& node : args.seed->nodes) {
@@ -401,6 +408,9 @@ void follow_for_placement(SchedulerSelf self, const FoldedChange& folded) {
   } else if (const auto* cluster = std::get_if<ClusterPtr>(&change.state)) {
     on_cluster(self, *cluster);
     self->state.copied_volumes->resume();
+  } else if (const auto* storage = std::get_if<StoragePtr>(&change.state)) {
+    on_storage(self, *storage);
+    self->state.copied_volumes->resume();
   } else if (const auto* volume = std::get_if<StatePtr<ClusterVolume>>(&change.state)) {
     notify_planner(self, [&](auto&) { self->state.copied_volumes->set_volume(*volume, change.removed); });
     log_homes(self);
@@ -408,7 +418,7 @@ void follow_for_placement(SchedulerSelf self, const FoldedChange& folded) {
 }
 
 void take_volume_command(SchedulerState& state, const Submit& submit) {
-  if (!state.cluster_id.empty()) return state.copied_volumes->submit(submit);
+  if (state.has_cluster) return state.copied_volumes->submit(submit);
   submit.reply(refused(submit.command->id(), {Errc::not_found, "the swarm is not initialized yet"}));
 }
 

@@ -10,7 +10,7 @@
 //              NodeKeepsVolumes, VolumesReported, Submit, VolumeStep
 //                               for its part that directs volumes (volume_plan_runner.h)
 // sends        AskTask{assign} and AskTask{hold_back} to leadership; AssignOnNetworks to the networks actor;
-//              AskAggregate with the homes of volumes, for the cluster's actor
+//              AskAggregate with the homes of volumes, for the actor of Storage
 // supervised   by leadership, which ends it with the term; rebuilt from the seed
 // invariants   a task is asked to be assigned once; until the log shows the result its resources count as taken; work
 //              follows what changed, not the cluster's size

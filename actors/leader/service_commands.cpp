@@ -60,7 +60,8 @@ Result<void> check_owned_volumes(const Admission& admission, const std::string& 
     const NodePtr node = admission.nodes()->find(home.node_id());
     return node && std::ranges::contains(node->description().mounted_volumes(), home.volume());
   };
-  return volume_homes::check_one_user(*admission.cluster(), admission.service(service_id).get(), wanted, is_mounted);
+  return volume_homes::check_one_user(*admission.storage(), admission.cluster()->spec(),
+                                      admission.service(service_id).get(), wanted, is_mounted);
 }
 
 }  // namespace
@@ -127,8 +128,9 @@ void ServiceCommands::with_contents(const ServiceSpec& spec, const std::string& 
 
 std::vector<Event> ServiceCommands::released(const std::string& service_id, const ServiceSpec& next) const {
   const ServicePtr service = admission_.service(service_id);
-  if (!service || !admission_.cluster() || admission_.cluster()->kept().empty()) return {};
-  return kept_contents::released(*admission_.cluster(), service->spec(), next, admission_.file_finder());
+  if (!service || admission_.kept()->kept().empty()) return {};
+  return kept_contents::released(*admission_.kept(), *admission_.cluster(), service->spec(), next,
+                                 admission_.file_finder());
 }
 
 void ServiceCommands::refresh(const std::string& service_id, const Reply& reply) {

@@ -117,7 +117,7 @@ const std::vector<Row>& rows() {
   static const std::vector<Row> kRows = {
       {networks, changes<cluster, node, service, task, network>},
       {scheduler,
-       changes<cluster, node, service, task, volume>,
+       changes<cluster, storage, node, service, task, volume>,
        {Command::kUpdateVolume, Command::kRemoveVolume, Command::kMoveVolume, Command::kFailOverVolume,
         Command::kSnapshotVolume, Command::kRemoveVolumeSnapshot, Command::kRestoreVolume, Command::kRestorePlainVolume,
         Command::kMoveLocalVolume, Command::kBeginBackup, Command::kReadVolumeStatus}},

@@ -27,12 +27,6 @@ constexpr const char* kVolumeMovedOn = "the volume keeps changing; try again";
 
 bool has_moved_on(const Outcome& outcome) { return detail_of(outcome) == Detail::state_has_moved; }
 
-template <class State>
-Result<Decision> if_unchanged(const State& state, std::uint64_t revision, const std::vector<Event>& events) {
-  if (state.revision() != revision) return Refusal{Errc::out_of_sequence, kVolumeMovedOn, Detail::state_has_moved};
-  return Decision{events, {}};
-}
-
 void warn_of_loss(const plan::VolumeProposal& proposal) {
   for (const Event& event : proposal.decision.events) {
     if (const VolumeOpened& opened = event.volume_opened(); opened.reason() == VolumeOpening::FAILED_OVER)
@@ -69,9 +63,13 @@ void VolumePlanRunner::resume() {
 
 void VolumePlanRunner::set_cluster(const ClusterPtr& cluster) {
   planner_.set_cluster(cluster);
-  places_.on_cluster();
-  const bool needs_secret = settings::is_on(cluster->spec(), settings::kBackupSecret) || cluster->has_backup();
-  if (needs_secret) read_secret();
+  read_secret();
+}
+
+void VolumePlanRunner::set_storage(const StoragePtr& storage) {
+  planner_.set_storage(storage);
+  places_.on_storage();
+  read_secret();
 }
 
 void VolumePlanRunner::set_service(const ServicePtr& service, bool removed) {
@@ -103,17 +101,14 @@ void VolumePlanRunner::stop(const plan::VolumeStop& stop) const {
 }
 
 void VolumePlanRunner::ask(const plan::VolumeProposal& proposal, Origin origin, const Reply& reply) const {
-  const auto of_cluster = [proposal](const Cluster& state, const DecideContext&) {
-    return if_unchanged(state, proposal.revision, proposal.decision.events);
+  const auto decide = [proposal](const auto& state, const DecideContext&) -> Result<Decision> {
+    if (state.revision() == proposal.revision) return Decision{proposal.decision.events, {}};
+    return Refusal{Errc::out_of_sequence, kVolumeMovedOn, Detail::state_has_moved};
   };
-  const auto of_volume = [proposal](const Object& state, const DecideContext&) {
-    return if_unchanged(*state.as<ClusterVolume>(), proposal.revision, proposal.decision.events);
-  };
-  if (proposal.name.empty())
-    return caf::anon_send(parts_.leadership,
-                          AskAggregate{proposal.id, Ask<Cluster>{of_cluster, std::move(origin), reply}});
   caf::anon_send(parts_.leadership,
-                 AskAggregate{proposal.id, Ask<Object>{of_volume, std::move(origin), reply}, Aggregate::volume});
+                 proposal.name.empty()
+                     ? ask_object<Storage>(Aggregate::storage, {}, {decide, std::move(origin), reply})
+                     : ask_object<ClusterVolume>(Aggregate::volume, proposal.id, {decide, std::move(origin), reply}));
 }
 
 void VolumePlanRunner::create(const plan::VolumeCreation& creation) {
@@ -152,6 +147,7 @@ void VolumePlanRunner::read_stack(const plan::StackToRead& wanted) {
 
 void VolumePlanRunner::read_secret() {
   const std::string name{settings::value_of(planner_.facts().cluster->spec(), settings::kBackupSecret)};
+  if (name == settings::kOff && secret_seen_.empty() && !planner_.facts().storage->has_backup()) return;
   parts_.read([this, name, self = parts_.self](const View& view) {
     const FilePtr secret = name == settings::kOff ? nullptr : view.secret_named(name);
     caf::anon_send(
@@ -236,8 +232,8 @@ void VolumePlanRunner::submit(const Submit& submit, int tries) {
   if (!decided) return submit.reply(refused(submit.command->id(), decided.refusal()));
   const ClusterVolume* volume = decided->volume;
   const plan::VolumeProposal proposal{volume != nullptr ? volume->spec().name() : "",
-                                      volume != nullptr ? volume->id() : facts.cluster->id(),
-                                      volume != nullptr ? volume->revision() : facts.cluster->revision(),
+                                      volume != nullptr ? volume->id() : facts.storage->id(),
+                                      volume != nullptr ? volume->revision() : facts.storage->revision(),
                                       {std::move(decided->events)}};
   const Reply again = on_own_thread([this, submit, tries](const Outcome&) { this->submit(submit, tries + 1); });
   ask(proposal, origin_of(submit, parts_.node_id), [reply = submit.reply, again, tries](const Outcome& outcome) {

@@ -35,6 +35,7 @@ class VolumePlanRunner {
   void resume();
 
   void set_cluster(const ClusterPtr& cluster);
+  void set_storage(const StoragePtr& storage);
   void set_service(const ServicePtr& service, bool removed);
   void set_volume(const plan::ClusterVolumePtr& volume, bool removed);
   void on_node_keeps_volumes(const NodeKeepsVolumes& node);

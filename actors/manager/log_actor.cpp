@@ -239,8 +239,8 @@ void create_value_key(LogSelf self) {
 // Raises no level, so that a manager of the previous release can join until a value has to be hidden.
 void on_value_policy(LogSelf self, const ValuePolicy& policy) {
   if (policy.term != self->state.leading) return;
-  self->state.lacks_settings = !settings::complete(*policy.cluster).empty();
-  self->state.values.follow(*policy.cluster, *self->state.args.world);
+  self->state.lacks_settings = !settings::complete(*policy.cluster, policy.has_had_backup).empty();
+  self->state.values.follow(*policy.cluster, policy.key_payload, *self->state.args.world);
   if (!self->state.values.lacks_key() || self->state.log_level < kHiddenValuesLevel) return;
   create_value_key(self);
   pump_soon(self);

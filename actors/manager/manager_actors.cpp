@@ -151,7 +151,7 @@ std::function<void(const View&)> ManagerActors::start_retention(caf::actor_syste
   if (args.managers) return {};
   return [retention = handles_.retention, eraser = handles_.eraser](const View& view) {
     if (!view.erasures().records().empty()) caf::anon_send(eraser, LookForErasures{});
-    caf::anon_send(retention, ClusterFolded{view.cluster(), view.set_back()});
+    caf::anon_send(retention, ClusterFolded{view.cluster(), view.set_back(), view.value_key_payload()});
   };
 }
 

@@ -10,7 +10,7 @@
 namespace skein {
 
 PayloadSweep::PayloadSweep(const View& view)
-    : index_{view.index()}, term_{view.term()}, cluster_{view.cluster()}, specs_{view.specs()} {
+    : index_{view.index()}, term_{view.term()}, cluster_{view.joined_cluster()}, specs_{view.specs()} {
   for (const AggregateRow& row : aggregate_rows())
     std::ranges::move(view.objects(row.kind), std::back_inserter(objects_));
 }

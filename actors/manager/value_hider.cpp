@@ -18,11 +18,11 @@ std::string random_value_key(Rng& rng) {
 }  // namespace
 
 // If the key cannot be read, values are still hidden; only their digests differ from those of other terms.
-void ValueHider::follow(const Cluster& cluster, const World& world) {
+void ValueHider::follow(const Cluster& cluster, const std::string& key_payload, const World& world) {
   is_on_ = settings::is_on(cluster.spec(), settings::kValuesHide);
   cluster_id_ = cluster.id();
-  if (!key_.empty() || cluster.value_key_payload().empty()) return;
-  const Result<Payload> stored = world.payload(cluster.value_key_payload());
+  if (!key_.empty() || key_payload.empty()) return;
+  const Result<Payload> stored = world.payload(key_payload);
   key_ = stored ? stored->data() : random_value_key(*world.make_rng());
 }
 

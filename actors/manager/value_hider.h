@@ -1,5 +1,5 @@
 // ValueHider: gives the records that the leader writes the digests of their values (events/store/hidden_values.h), if
-// the cluster's setting values.hide is on, and creates the cluster's key for them.
+// the cluster's setting values.hide is on, and creates the key for them. It is the only writer of HiddenValuesKey.
 //
 // Owned by the log actor, which starts each term with a new one.
 #pragma once
@@ -15,8 +15,8 @@ namespace skein {
 
 class ValueHider {
  public:
-  // `cluster` may be older than a key that create_key() has proposed.
-  void follow(const Cluster& cluster, const World& world);
+  // `key_payload` may be older than a key that create_key() has proposed.
+  void follow(const Cluster& cluster, const std::string& key_payload, const World& world);
   bool lacks_key() const { return is_on_ && key_.empty(); }
   // Proposes ValueKeyCreated; if Raft refuses, the key is still missing. REQUIRES kHiddenValuesLevel.
   void create_key(raft::Raft& raft, PayloadAttacher& payloads, const DecideContext& context);

@@ -66,6 +66,7 @@ std::shared_ptr<const LeaderSeed> seed_of(ViewSelf self, Term term) {
   seed->term = term;
   seed->index = view.index();
   seed->cluster = view.cluster();
+  seed->singletons = view.singletons();
   seed->nodes = view.nodes();
   seed->services = view.services();
   seed->tasks = tasks_by_service(view);
@@ -75,9 +76,6 @@ std::shared_ptr<const LeaderSeed> seed_of(ViewSelf self, Term term) {
   seed->commands.assign(view.remembered_commands().begin(), view.remembered_commands().end());
   for (RememberedCommand& report : self->state.accesses.all()) seed->commands.push_back(std::move(report));
   seed->removed_nodes = view.removed_nodes();
-  seed->access_tokens = view.access_tokens();
-  seed->erasures = view.erasures();
-  seed->problems = view.problems();
   for (const ServicePtr& service : seed->services)
     if (const ServiceImages* images = view.images_of(service->id())) seed->service_images.push_back(*images);
   seed->log_level = view.log_level();
@@ -195,7 +193,9 @@ void erase_payloads(ViewSelf self, const Record& record) {
 }
 
 bool changes_cluster_or_clock(const FoldedRecord& folded) {
-  const auto is_cluster = [](const FoldedChange& each) { return each.change.kind == Aggregate::cluster; };
+  const auto is_cluster = [](const FoldedChange& each) {
+    return each.change.kind == Aggregate::cluster || each.change.kind == Aggregate::value_key;
+  };
   return steps_clock(*folded.record) || std::ranges::any_of(folded.changes, is_cluster);
 }
 

@@ -76,7 +76,7 @@ Majority majority_of(const Failure& failure) {
 // `after`: nullptr if nothing is replaced.
 void add_lost_data(const Failure& failure, const View* after, Report& report) {
   add_volume_findings(failure, after, report);
-  for (const VolumeHome& home : failure.before.cluster()->volumes()) {
+  for (const VolumeHome& home : failure.before.storage()->volumes()) {
     if (!failure.failed.contains(home.node_id())) continue;
     const auto& elsewhere = failure.before.node(home.node_id())->description().mounted_volumes();
     if (std::ranges::find(elsewhere, home.volume()) != elsewhere.end()) continue;
@@ -84,7 +84,7 @@ void add_lost_data(const Failure& failure, const View* after, Report& report) {
     const bool is_needed = owner && (!owner->spec().has_replicated() || owner->spec().replicated().replicas() > 0);
     std::string text = fmt::format("the data of volume {} is only on {}", home.volume(), home.hostname());
     const VolumeHome* then =
-        after == nullptr ? nullptr : volume_homes::find(*after->cluster(), {home.volume(), home.service()});
+        after == nullptr ? nullptr : volume_homes::find(*after->storage(), {home.volume(), home.service()});
     if (!is_needed)
       text += owner ? "; the service has no replicas" : "; the service was removed";
     else if (then != nullptr && !then->node_id().empty() && then->node_id() != home.node_id())

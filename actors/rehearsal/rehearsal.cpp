@@ -66,7 +66,7 @@ std::vector<std::string> contents_to_learn(const View& view, const File& file, c
   services.reserve(all.size());
   for (const ServicePtr& service : all) services.push_back(service.get());
   const std::size_t size = update.relabel.data->size();
-  std::vector<std::string> contents = file_versions::comparable(*view.cluster(), file, services, size);
+  std::vector<std::string> contents = file_versions::comparable(*view.kept_contents(), file, services, size);
   if (file.spec().payload_size() != size) contents.erase(contents.begin());
   return contents;
 }

@@ -9,6 +9,7 @@
 #include "events/base/check.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/logged_text.h"
+#include "events/domain/stamp.h"
 
 namespace skein::access {
 namespace {
@@ -43,21 +44,20 @@ bool is_token_name(const std::string& name) {
   return !name.empty() && name.size() <= kNameMax && std::ranges::all_of(name, is_plain);
 }
 
-auto place_of(const Tokens& tokens, const std::string& name) {
-  return std::ranges::lower_bound(tokens, name, {}, [](const AccessToken& each) { return each.name(); });
-}
-
-bool has(const Tokens& tokens, const std::string& name) {
-  const auto at = place_of(tokens, name);
-  return at != tokens.end() && at->name() == name;
-}
-
 std::string digest_by(const EVP_MD* method, std::string_view token) {
   std::string digest(kDigestBytes, '\0');
   const int done =
       EVP_Digest(token.data(), token.size(), reinterpret_cast<unsigned char*>(digest.data()), nullptr, method, nullptr);
   CHECK(done == 1, "OpenSSL cannot compute the digest of a token");
   return digest;
+}
+
+Result<Decision> remove_token(const AccessTokens& state, const std::string& name) {
+  if (!std::ranges::contains(state.access_tokens(), name, &AccessToken::name))
+    return Refusal{Errc::not_found, "no such token: " + name};
+  Event event = beside_state(name);
+  event.mutable_access_token_removed()->set_name(name);
+  return Decision{{std::move(event)}, {}};
 }
 
 }  // namespace
@@ -114,9 +114,9 @@ Result<Decision> decide(const LogAccess& command) {
   return decision;
 }
 
-Result<Decision> decide(const Tokens& tokens, const CreateAccessToken& command, const std::string& by,
-                        const DecideContext& context) {
-  const AccessToken& wanted = command.token();
+Result<Decision> decide(const AccessTokens& state, const Command& command, const DecideContext& context) {
+  if (command.has_remove_access_token()) return remove_token(state, command.remove_access_token().name());
+  const AccessToken& wanted = command.create_access_token().token();
   if (!is_token_name(wanted.name()))
     return Refusal{Errc::invalid,
                    "invalid name '" + wanted.name() + "': use up to 64 letters, digits, '.', '-', '_', '@'"};
@@ -126,26 +126,16 @@ Result<Decision> decide(const Tokens& tokens, const CreateAccessToken& command, 
     return Refusal{Errc::invalid, "a token has only the scopes catalog, metrics, console and output"};
   if (wanted.expires_at_ns() != 0 && wanted.expires_at_ns() <= context.now.ns)
     return Refusal{Errc::invalid, "the token would have expired already"};
-  if (has(tokens, wanted.name()))
+  if (std::ranges::contains(state.access_tokens(), wanted.name(), &AccessToken::name))
     return Refusal{Errc::already_exists, "a token for " + wanted.name() + " already exists"};
-  if (tokens.size() >= kTokensMax) return Refusal{Errc::exhausted, "too many tokens: remove some first"};
+  if (std::cmp_greater_equal(state.access_tokens_size(), kTokensMax))
+    return Refusal{Errc::exhausted, "too many tokens: remove some first"};
   Event event = beside_state(wanted.name());
   AccessToken& token = *event.mutable_access_token_created()->mutable_token();
   token = wanted;
   token.set_created_at_ns(context.now.ns);
-  token.set_created_by(by);
-  Decision decision;
-  decision.events.push_back(std::move(event));
-  return decision;
-}
-
-Result<Decision> decide(const Tokens& tokens, const RemoveAccessToken& command) {
-  if (!has(tokens, command.name())) return Refusal{Errc::not_found, "no such token: " + command.name()};
-  Event event = beside_state(command.name());
-  event.mutable_access_token_removed()->set_name(command.name());
-  Decision decision;
-  decision.events.push_back(std::move(event));
-  return decision;
+  token.set_created_by(std::string{context.principal});
+  return Decision{{std::move(event)}, {}};
 }
 
 Event failure_described(const std::string& task_id, TaskFailureDescribed failure) {
@@ -158,17 +148,10 @@ Event failure_described(const std::string& task_id, TaskFailureDescribed failure
   return event;
 }
 
-void evolve(Tokens& tokens, const Event& event) {
-  if (event.has_access_token_created()) {
-    const AccessToken& token = event.access_token_created().token();
-    const auto at = tokens.begin() + (place_of(tokens, token.name()) - tokens.cbegin());
-    if (at != tokens.end() && at->name() == token.name())
-      *at = token;
-    else
-      tokens.insert(at, token);
-  }
-  if (event.has_access_token_removed())
-    std::erase_if(tokens, [&](const AccessToken& each) { return each.name() == event.access_token_removed().name(); });
+void evolve(AccessTokens& state, const Event& event, const RecordHead& /*head*/) {
+  const AccessToken* created = event.has_access_token_created() ? &event.access_token_created().token() : nullptr;
+  set_in_sorted(*state.mutable_access_tokens(), &AccessToken::name,
+                created != nullptr ? created->name() : event.access_token_removed().name(), created);
 }
 
 }  // namespace skein::access

@@ -4,8 +4,7 @@
 //   CreateAccessToken -> AccessTokenCreated
 //   RemoveAccessToken -> AccessTokenRemoved
 //
-// These events change no aggregate, and managers of releases without them may skip them: all are ignorable. The tokens
-// are kept beside the state, in the order of their names.
+// Managers of releases without these events may skip them: all are ignorable, and no digest covers the tokens.
 // Pure: any thread, no clock, no I/O.
 #pragma once
 #include <array>
@@ -49,15 +48,13 @@ const AccessToken* find_token(const Tokens& tokens, std::string_view token);
 
 // Refused: it names nothing, or too much.
 Result<Decision> decide(const LogAccess& command);
-// Refused: no name that can be typed, the name is taken, no digest, an unknown scope, the end has passed.
-Result<Decision> decide(const Tokens& tokens, const CreateAccessToken& command, const std::string& by,
-                        const DecideContext& context);
-Result<Decision> decide(const Tokens& tokens, const RemoveAccessToken& command);
+// CreateAccessToken or RemoveAccessToken. Refused: no name that can be typed, the name is taken, no digest, an unknown
+// scope, the end has passed; there is no such token.
+Result<Decision> decide(const AccessTokens& state, const Command& command, const DecideContext& context);
 
 // The event that tells of a task's failure, with all texts bounded.
 Event failure_described(const std::string& task_id, TaskFailureDescribed failure);
 
-// Other events than those of tokens change nothing.
-void evolve(Tokens& tokens, const Event& event);
+void evolve(AccessTokens& state, const Event& event, const RecordHead& head);
 
 }  // namespace skein::access

@@ -25,24 +25,24 @@ std::int64_t last_success_or_attempt(const BackupState& runs) {
 
 }  // namespace
 
-bool is_running(const Cluster& state) { return state.backup().run() != 0 && state.backup().ended_at_ns() == 0; }
+bool is_running(const BackupState& runs) { return runs.run() != 0 && runs.ended_at_ns() == 0; }
 
-Result<Decision> begin(const Cluster& state) {
-  if (!settings::is_on(state.spec(), settings::kBackupSecret))
+Result<Decision> begin(const Cluster& cluster, const BackupState& runs) {
+  if (!settings::is_on(cluster.spec(), settings::kBackupSecret))
     return Refusal{Errc::failed_precondition,
                    "there is no repository for backups; put its address and password into a secret, and type "
                    "`skein setting set backup.secret NAME`"};
-  if (is_running(state)) return Refusal{Errc::conflict, "a backup is under way; `skein backup --status` shows it"};
+  if (is_running(runs)) return Refusal{Errc::conflict, "a backup is under way; `skein backup --status` shows it"};
   Decision decision;
-  decision.events.push_back(event_for(state.id()));
+  decision.events.push_back(event_for(cluster.id()));
   decision.events.back().mutable_backup_begun();
   return decision;
 }
 
-Decision end(const Cluster& state, std::uint64_t run, std::string failure, std::string opened_with,
+Decision end(const Storage& state, std::uint64_t run, std::string failure, std::string opened_with,
              BackupState::Reason reason) {
   Decision decision;
-  if (!is_running(state) || state.backup().run() != run) return decision;
+  if (!is_running(state.backup()) || state.backup().run() != run) return decision;
   decision.events.push_back(event_for(state.id()));
   BackupEnded& ended = *decision.events.back().mutable_backup_ended();
   ended.set_failure(shortened(std::move(failure)));
@@ -51,14 +51,12 @@ Decision end(const Cluster& state, std::uint64_t run, std::string failure, std::
   return decision;
 }
 
-void evolve(Cluster& state, const Event& event, const RecordHead& head) {
+void evolve(BackupState& runs, const Event& event, const RecordHead& head) {
   if (event.has_backup_begun()) {
-    BackupState& runs = *state.mutable_backup();
     runs.set_run(head.index);
     runs.set_begun_at_ns(head.at_ns);
     runs.set_ended_at_ns(0);
-  } else if (event.has_backup_ended()) {
-    BackupState& runs = *state.mutable_backup();
+  } else {
     runs.set_ended_at_ns(std::max<std::int64_t>(head.at_ns, 1));
     runs.set_failure(event.backup_ended().failure());
     runs.set_reason(event.backup_ended().reason());
@@ -85,18 +83,17 @@ Result<std::string> id_to_restore(const Cluster& state, const std::string& volum
   return id;
 }
 
-std::vector<std::string> problems(const Cluster& state, WallTime now) {
+std::vector<std::string> problems(const Cluster& state, const BackupState& runs, WallTime now) {
   std::vector<std::string> found;
   if (!settings::is_on(state.spec(), settings::kBackupSecret)) return found;
-  if (!state.backup().failure().empty()) found.push_back("the last backup failed: " + state.backup().failure());
-  if (std::string late = overdue_text(state, last_success_or_attempt(state.backup()), now); !late.empty())
+  if (!runs.failure().empty()) found.push_back("the last backup failed: " + runs.failure());
+  if (std::string late = overdue_text(state, last_success_or_attempt(runs), now); !late.empty())
     found.push_back(std::move(late));
   return found;
 }
 
-std::string problem(const Cluster& state, const ClusterVolume& volume, WallTime now) {
+std::string problem(const Cluster& state, const BackupState& runs, const ClusterVolume& volume, WallTime now) {
   if (!settings::is_on(state.spec(), settings::kBackupSecret) || volume.owner().empty()) return {};
-  const BackupState& runs = state.backup();
   const bool only_volumes_failed = reasons::of(runs) == BackupState::PARTS_MISSING;
   if (!runs.failure().empty() && !only_volumes_failed) return "the last backup failed: " + runs.failure();
   if (!volume.backup().failure().empty()) return "the last backup failed: " + volume.backup().failure();

@@ -1,4 +1,4 @@
-// Runs of the backup to a repository, as part of the cluster aggregate, and the secret that names the repository.
+// Runs of the backup to a repository, as part of Storage, and the secret that names the repository.
 //
 //   BeginBackup -> BackupBegun        (leader) BackupEnded
 //
@@ -20,22 +20,22 @@ inline constexpr std::size_t kFailureBytesMax = 1000;          // longer ones ar
 inline constexpr std::string_view kHostVariable = "RESTIC_HOST";
 inline constexpr std::string_view kHostPrefix = "skein-";  // the cluster's id follows
 
-bool is_running(const Cluster& state);
+bool is_running(const BackupState& runs);
 // Refused: the setting backup.secret is off; a run is under way.
-Result<Decision> begin(const Cluster& state);
+Result<Decision> begin(const Cluster& cluster, const BackupState& runs);
 // Nothing unless `run` is under way. An empty `failure` is a success.
-Decision end(const Cluster& state, std::uint64_t run, std::string failure, std::string opened_with = {},
+Decision end(const Storage& state, std::uint64_t run, std::string failure, std::string opened_with = {},
              BackupState::Reason reason = BackupState::NO_REASON);
-void evolve(Cluster& state, const Event& event, const RecordHead& head);  // ignores other events
-void note_attempt(VolumeBackup& state, const VolumeBackup& ended);        // a failure keeps the last success
+void evolve(BackupState& runs, const Event& event, const RecordHead& head);  // BackupBegun or BackupEnded
+void note_attempt(VolumeBackup& state, const VolumeBackup& ended);           // a failure keeps the last success
 // `typed`, or else the id of `last`. Refused: there is no repository, or no such id.
 Result<std::string> id_to_restore(const Cluster& state, const std::string& volume, const VolumeBackup& last,
                                   const std::string& typed);
 
 // Sentences for people. None while backup.secret is off. Overdue: no success within two periods of backup.every.
-std::vector<std::string> problems(const Cluster& state, WallTime now);
-std::string problem(const Cluster& state, const ClusterVolume& volume, WallTime now);  // empty: none
-std::string shortened(std::string failure);                                            // to kFailureBytesMax
+std::vector<std::string> problems(const Cluster& state, const BackupState& runs, WallTime now);
+std::string problem(const Cluster& state, const BackupState& runs, const ClusterVolume& volume, WallTime now);
+std::string shortened(std::string failure);  // to kFailureBytesMax
 
 struct Repository {
   std::vector<std::string> variables;  // NAME=value, sorted, without the password

@@ -119,7 +119,9 @@ void evolve(SiteCertificate& state, const Event& event, const RecordHead& head) 
   stamp_changed(state, head);
 }
 
-void evolve_authority(HttpAuthority& state, const Event& event) {
+void evolve_authority(RouteAuthority& authority, const Event& event, const RecordHead& head) {
+  stamp_changed(authority, head);
+  HttpAuthority& state = *authority.mutable_http_authority();
   if (event.has_site_root_created()) {
     state.set_root_cert_pem(event.site_root_created().cert_pem());
     state.set_root_key_payload(event.site_root_created().key_payload());

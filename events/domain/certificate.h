@@ -20,6 +20,6 @@ Result<Decision> decide(const SiteCertificate& state, const RenewCertificate& co
 Result<Decision> decide(const SiteCertificate& state, const RemoveCertificate& command);
 
 void evolve(SiteCertificate& state, const Event& event, const RecordHead& head);
-void evolve_authority(HttpAuthority& state, const Event& event);
+void evolve_authority(RouteAuthority& authority, const Event& event, const RecordHead& head);
 
 }  // namespace skein::certificate

@@ -34,10 +34,9 @@ bool awaits_authority(const SiteCertificate& state, const Cluster& cluster, Wall
          facts.origin() != settings::value_of(cluster.spec(), settings::kAcmeDirectory);
 }
 
-std::string error_of(const SiteCertificate& state, const Cluster& cluster, WallTime now) {
+std::string error_of(const SiteCertificate& state, const Cluster& cluster, const AcmeAccount& account, WallTime now) {
   if (!state.secret_problem().empty()) return state.secret_problem();
   if (!state.problem().text().empty()) return state.problem().text();
-  const AcmeAccount& account = cluster.http_authority().account();
   const bool awaits = awaits_authority(state, cluster, now);
   if (awaits && account.url().empty() && !account.problem().text().empty()) return account.problem().text();
   // No order can be placed, and browsers refuse the certificate in force.

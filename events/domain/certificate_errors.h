@@ -8,6 +8,7 @@
 namespace skein::certificate {
 
 bool awaits_authority(const SiteCertificate& state, const Cluster& cluster, WallTime now);
-std::string error_of(const SiteCertificate& state, const Cluster& cluster, WallTime now);  // empty: nothing
+std::string error_of(const SiteCertificate& state, const Cluster& cluster, const AcmeAccount& account,
+                     WallTime now);  // empty: nothing
 
 }  // namespace skein::certificate

@@ -5,22 +5,16 @@
 #include <utility>
 #include <vector>
 
-#include "events/domain/backup.h"
-#include "events/domain/certificate.h"
 #include "events/domain/ip_prefix.h"
-#include "events/domain/kept_contents.h"
-#include "events/domain/local_moves.h"
 #include "events/domain/log_retention.h"
 #include "events/domain/network.h"
 #include "events/domain/node.h"
-#include "events/domain/plain_backups.h"
 #include "events/domain/revert.h"
 #include "events/domain/sequence.h"
 #include "events/domain/settings.h"
 #include "events/domain/spec/object_limits.h"
 #include "events/domain/stamp.h"
 #include "events/domain/tags.h"
-#include "events/domain/volume_homes.h"
 
 namespace skein::cluster {
 namespace {
@@ -188,22 +182,11 @@ void fold(Cluster& state, const JoinTokenRotated& rotated) {
     state.set_worker_token_payload(rotated.token_payload());
 }
 
-// Not what an UpdateCluster cannot overwrite: keys of encrypted networks, the end of a root's replacement, volumes.
+// Not what an UpdateCluster cannot overwrite: tags, keys of encrypted networks, the end of a root's replacement.
 bool is_by_user(const Event& event) {
-  if (tags::is_about_tag(event) || plain_backups::is_about_plain_backup(event)) return false;
-  if (revert::is_about_revert(event) || event.has_records_dropped()) return false;
+  if (tags::is_about_tag(event) || revert::is_about_revert(event) || event.has_records_dropped()) return false;
   const bool finished = event.has_root_rotation_ended() && !event.root_rotation_ended().given_up();
-  const bool is_own_key = event.has_network_keys_rotated() || event.has_value_key_created();
-  return !finished && !is_own_key && !volume_homes::is_about_volume(event);
-}
-
-void evolve_storage(Cluster& state, const Event& event, const RecordHead& head) {
-  if (volume_homes::is_about_volume(event)) return volume_homes::evolve(state, event, head);
-  if (event.has_backup_begun() || event.has_backup_ended()) return backup::evolve(state, event, head);
-  if (plain_backups::is_about_plain_backup(event)) return plain_backups::evolve(state, event, head);
-  CHECK(event.has_local_move_begun() || event.has_local_move_advanced() || event.has_local_move_ended(),
-        "not an event of the cluster");
-  local_moves::evolve(state, event, head);
+  return !finished && !event.has_network_keys_rotated();
 }
 
 }  // namespace
@@ -311,7 +294,6 @@ Result<Decision> rotate_network_keys(const Cluster& state, const DecideContext& 
 }
 
 void evolve(Cluster& state, const Event& event, const RecordHead& head) {
-  if (kept_contents::is_about_kept(event)) return kept_contents::evolve(state, event, head);
   switch (event.body_case()) {
     case Event::kClusterFounded:
       stamp_created(state, event.id(), head);
@@ -336,9 +318,6 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
       *state.mutable_network_keys() = event.network_keys_rotated().keys();
       state.set_network_keys_at_ns(head.at_ns);
       break;
-    case Event::kValueKeyCreated:
-      state.set_value_key_payload(event.value_key_created().key_payload());
-      break;
     case Event::kRevertBegun:
     case Event::kRevertEnded:
       revert::evolve(state, event, head);
@@ -353,13 +332,8 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
     case Event::kTagRemoved:
       tags::evolve(state, event);
       break;
-    case Event::kSiteRootCreated:
-    case Event::kAcmeKeyCreated:
-    case Event::kAcmeAccountChanged:
-      certificate::evolve_authority(*state.mutable_http_authority(), event);
-      break;
     default:
-      evolve_storage(state, event, head);
+      CHECK(false, "not an event of the cluster");
   }
   if (is_by_user(event)) state.set_user_revision(head.index);
   stamp_changed(state, head);

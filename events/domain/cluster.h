@@ -4,8 +4,7 @@
 //   UpdateCluster -> ClusterSpecChanged | JoinTokenRotated | UnlockKeyChanged | RootRotationStarted | (nothing)
 //   (rotated)     RootRotationEnded      once every node shows a certificate of the new root
 //   (leader)      NetworkKeysRotated     the keys of encrypted overlays, when there is one and from time to time
-//   (log)         ValueKeyCreated        once, before the first value is hidden (events/store/hidden_values.h)
-//   its settings and the nodes of volumes: settings.h, volume_homes.h
+//   its settings: settings.h; what it knows about the log: tags.h, revert.h, log_retention.h
 //
 // The edge makes the certificate authority, tokens and keys, because making them needs real chance; here they are only
 // detached: events hold digests, and a replaced token's payload is erased (PayloadErased).

@@ -8,6 +8,7 @@
 #pragma once
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -24,6 +25,7 @@ namespace skein {
 struct DecideContext {
   WallTime now;
   Rng& rng;
+  std::string_view principal = {};  // who asks; set only for the `decide` of a row (events/views/aggregates.h)
 };
 
 struct Decision {

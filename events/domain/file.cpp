@@ -96,11 +96,11 @@ void add_labels(const Kind& kind, const File& state, const Labels& labels, Decis
   kind.relabelled(decision.events.emplace_back(event_for(state.id()))) = labels;
 }
 
-void add_version(const Kind& kind, const File& state, ContentReplaced version, const Cluster& cluster,
+void add_version(const Kind& kind, const File& state, ContentReplaced version, const KeptContents& kept,
                  Decision& decision) {
   version.set_number(file_versions::number_of(state) + 1);
   kind.replaced(decision.events.emplace_back(event_for(state.id()))) = std::move(version);
-  decision.events.push_back(kept_contents::keep(cluster, state, kind.secret));
+  decision.events.push_back(kept_contents::keep(kept, state, kind.secret));
 }
 
 Ids files_of(const kept_contents::Versions& versions, const File& except) {
@@ -195,34 +195,34 @@ Result<Decision> decide_update(const Kind& kind, const File& state, const Relabe
   version.set_payload(facts.same_as.empty() ? detach_into(*decision, *relabel.data, rng) : facts.same_as);
   version.set_payload_size(relabel.data->size());
   version.set_alone(relabel.alone);
-  add_version(kind, state, std::move(version), facts.cluster, *decision);
+  add_version(kind, state, std::move(version), facts.kept, *decision);
   if (facts.same_as.empty()) return decision;
-  if (auto used_until_now = kept_contents::renew(facts.cluster, state, kind.secret, facts.same_as))
+  if (auto used_until_now = kept_contents::renew(facts.kept, facts.cluster, state, kind.secret, facts.same_as))
     decision->events.push_back(*std::move(used_until_now));
   return decision;
 }
 
 Result<Decision> decide_remove(const Kind& kind, const File& state, const std::vector<std::string>& services,
-                               const Cluster& cluster) {
+                               const Cluster& cluster, const KeptContents& kept) {
   const FileSpec& spec = state.spec();
   if (!kind.secret && settings::is_on(cluster.spec(), settings::kAcmeRoots) &&
       settings::value_of(cluster.spec(), settings::kAcmeRoots) == spec.name())
     return Refusal{Errc::in_use, "config '" + spec.name() + "' is in use by the setting acme.roots"};
-  const bool is_shared = !kept_contents::named(cluster, kind.secret, spec.name(), spec.payload()).empty();
+  const bool is_shared = !kept_contents::named(kept, kind.secret, spec.name(), spec.payload()).empty();
   if (!is_shared && !settings::is_on(cluster.spec(), settings::kSecretsKeep))
     return decide_remove(kind, state, services);
   if (auto allowed = check_remove(kind, state, services); !allowed) return allowed.refusal();
   Decision decision;
   kind.removed(decision.events.emplace_back(event_for(state.id())));
-  decision.events.push_back(kept_contents::keep(cluster, state, kind.secret));
+  decision.events.push_back(kept_contents::keep(kept, state, kind.secret));
   return decision;
 }
 
 Result<Decision> decide_restore(const Kind& kind, const File& state, const FileSpec& spec, const std::string& content,
-                                const Cluster& cluster) {
+                                const KeptContents& all_kept) {
   if (content.empty()) return invalid("the content to restore must be given");
   const bool is_current = state.revision() != 0 && content == state.spec().payload();
-  const kept_contents::Versions kept = kept_contents::named(cluster, kind.secret, spec.name(), content);
+  const kept_contents::Versions kept = kept_contents::named(all_kept, kind.secret, spec.name(), content);
   if (kept.empty() && !is_current)
     return Refusal{Errc::failed_precondition, "this version of " + title(kind, spec.name()) + " was destroyed"};
   if (state.revision() == 0) return create_again(kind, state, spec, kept);
@@ -236,7 +236,7 @@ Result<Decision> decide_restore(const Kind& kind, const File& state, const FileS
   version.set_payload_size(size);
   version.set_alone(true);
   *version.mutable_inherits() = files_of(kept, state);
-  add_version(kind, state, std::move(version), cluster, decision);
+  add_version(kind, state, std::move(version), all_kept, decision);
   return decision;
 }
 

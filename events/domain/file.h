@@ -53,6 +53,7 @@ Update update_in(const Command& command);  // REQUIRES: it is one of these two
 // What an update with data depends on, besides the file.
 struct UpdateFacts {
   const Cluster& cluster;
+  const KeptContents& kept;
   std::string same_as;  // the content that equals the data: the current one, or one that a service uses; empty: none
   bool has_held_service{};  // a service that a reissue would reach was rolled back from the current content
 };
@@ -75,11 +76,11 @@ Result<Decision> decide_update(const Kind& kind, const File& state, const Relabe
                                Rng& rng);
 // As decide_remove(), but the content is kept if the settings say so, or if a kept version has it, too.
 Result<Decision> decide_remove(const Kind& kind, const File& state, const std::vector<std::string>& services,
-                               const Cluster& cluster);
+                               const Cluster& cluster, const KeptContents& kept);
 // Creates the file with a kept content, or makes that the content of an existing one. REQUIRES state.id preset.
 // Refused: as a creation or an update; no kept version of this kind and name has the content.
 Result<Decision> decide_restore(const Kind& kind, const File& state, const FileSpec& spec, const std::string& content,
-                                const Cluster& cluster);
+                                const KeptContents& all_kept);
 
 void inherit(File& state, const Ids& ids);
 void replace(File& state, const ContentReplaced& replaced, const RecordHead& head);

@@ -43,11 +43,11 @@ const std::string& content_of(const File& file, const FileReference& reference) 
 
 std::uint64_t number_of(const File& file) { return std::max<std::uint64_t>(file.versions().number(), 1); }
 
-std::uint64_t number_of(const Cluster& cluster, const File& file, const std::string& content) {
+std::uint64_t number_of(const KeptContents& kept, const File& file, const std::string& content) {
   if (content == file.spec().payload()) return number_of(file);
   std::uint64_t own = 0;
   std::uint64_t inherited = 0;
-  for (const KeptContent& version : cluster.kept()) {
+  for (const KeptContent& version : kept.kept()) {
     if (version.payload() != content || !is_version_of(file, version)) continue;
     std::uint64_t& newest = version.file_id() == file.id() ? own : inherited;
     newest = std::max(newest, version.number());
@@ -55,8 +55,8 @@ std::uint64_t number_of(const Cluster& cluster, const File& file, const std::str
   return own != 0 ? own : inherited;
 }
 
-bool can_pin(const Cluster& cluster, const File& file, const std::string& content) {
-  return number_of(cluster, file, content) != 0;
+bool can_pin(const KeptContents& kept, const File& file, const std::string& content) {
+  return number_of(kept, file, content) != 0;
 }
 
 bool has_references(const ServiceSpec& spec) {
@@ -90,7 +90,7 @@ std::uint64_t due_since(const Service& service, const FindFile& find) {
   return newest;
 }
 
-std::vector<std::string> comparable(const Cluster& cluster, const File& file,
+std::vector<std::string> comparable(const KeptContents& kept, const File& file,
                                     const std::vector<const Service*>& services, std::size_t size) {
   std::vector<std::string> contents{file.spec().payload()};
   if (!file.has_versions()) return contents;
@@ -99,7 +99,7 @@ std::vector<std::string> comparable(const Cluster& cluster, const File& file,
     each_reference_to(file, service->spec(),
                       [&](const FileReference& reference) { used.insert(content_of(file, reference)); });
   used.erase(file.spec().payload());
-  for (auto version = cluster.kept().rbegin(); version != cluster.kept().rend(); ++version)
+  for (auto version = kept.kept().rbegin(); version != kept.kept().rend(); ++version)
     if (contents.size() < kComparedMax && version->payload_size() == size && used.erase(version->payload()) > 0)
       contents.push_back(version->payload());
   return contents;
@@ -116,18 +116,18 @@ void pin(ServiceSpec& spec, const Service& service, const FindFile& find) {
   });
 }
 
-Result<void> keep_pins(ServiceSpec& spec, const Cluster& cluster, const FindFile& find) {
+Result<void> keep_pins(ServiceSpec& spec, const KeptContents& kept, const FindFile& find) {
   edit_references(spec, find, [](FileReference& reference, const File& file) {
     set_pin(reference, file, content_of(file, reference));
   });
-  return check_pins(spec, cluster, find);
+  return check_pins(spec, kept, find);
 }
 
-Result<void> check_pins(const ServiceSpec& spec, const Cluster& cluster, const FindFile& find) {
+Result<void> check_pins(const ServiceSpec& spec, const KeptContents& kept, const FindFile& find) {
   std::string lost;
   each_reference(spec, [&](const FileReference& reference, bool secret) {
     const File* file = find(secret, reference.id());
-    if (lost.empty() && file != nullptr && !can_pin(cluster, *file, content_of(*file, reference)))
+    if (lost.empty() && file != nullptr && !can_pin(kept, *file, content_of(*file, reference)))
       lost = (secret ? "secret " : "config ") + file->spec().name();
   });
   if (lost.empty()) return {};

@@ -26,9 +26,9 @@ using FindFile = std::function<const File*(bool secret, const std::string& id)>;
 const std::string& content_of(const File& file, const FileReference& reference);
 std::uint64_t number_of(const File& file);  // of the current version, from 1
 // The number of the newest version of `file` with this content; 0 if it is neither current nor kept.
-std::uint64_t number_of(const Cluster& cluster, const File& file, const std::string& content);
+std::uint64_t number_of(const KeptContents& kept, const File& file, const std::string& content);
 // Whether a spec may name this content of `file`: it is current, or kept of `file` or of one that it was restored from.
-bool can_pin(const Cluster& cluster, const File& file, const std::string& content);
+bool can_pin(const KeptContents& kept, const File& file, const std::string& content);
 
 // Calls visit(reference, is_secret) for each secret and config of `spec`.
 template <class Visit>
@@ -57,14 +57,14 @@ std::uint64_t due_since(const Service& service, const FindFile& find);
 // The contents that new data of `size` bytes is compared with: the current one, then old ones of this size that
 // `services` use, up to kComparedMax in all.
 inline constexpr std::size_t kComparedMax = 8;
-std::vector<std::string> comparable(const Cluster& cluster, const File& file,
+std::vector<std::string> comparable(const KeptContents& kept, const File& file,
                                     const std::vector<const Service*>& services, std::size_t size);
 
 // Sets the pins of a spec that is to replace that of `service`, whatever pins it has. A new service is an empty one.
 void pin(ServiceSpec& spec, const Service& service, const FindFile& find);
 // Keeps the pins of `spec`, but clears those that name a first content. Refused as by check_pins().
-Result<void> keep_pins(ServiceSpec& spec, const Cluster& cluster, const FindFile& find);
+Result<void> keep_pins(ServiceSpec& spec, const KeptContents& kept, const FindFile& find);
 // Refused (failed_precondition): a reference means a content that was destroyed, or that is not of its file.
-Result<void> check_pins(const ServiceSpec& spec, const Cluster& cluster, const FindFile& find);
+Result<void> check_pins(const ServiceSpec& spec, const KeptContents& kept, const FindFile& find);
 
 }  // namespace skein::file_versions

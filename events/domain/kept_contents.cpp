@@ -32,13 +32,13 @@ class KeptTotal {
   std::uint64_t label_bytes_ = 0;
 };
 
-Event kept_event(const Cluster& cluster, KeptContent version) {
-  Event event = event_for(cluster.id());
+Event kept_event(const KeptContents& state, KeptContent version) {
+  Event event = event_for(state.id());
   *event.mutable_content_kept()->mutable_content() = std::move(version);
   return event;
 }
 
-void fold_kept(Cluster& state, KeptContent version, const RecordHead& head) {
+void fold_kept(KeptContents& state, KeptContent version, const RecordHead& head) {
   auto& kept = *state.mutable_kept();
   const auto known = std::ranges::find_if(kept, [&](const KeptContent& each) {
     return each.number() == version.number() && each.file_id() == version.file_id();
@@ -53,7 +53,7 @@ void fold_kept(Cluster& state, KeptContent version, const RecordHead& head) {
   *kept.Add() = std::move(version);
 }
 
-void fold_dropped(Cluster& state, const ContentsDropped& dropped) {
+void fold_dropped(KeptContents& state, const ContentsDropped& dropped) {
   std::set<std::pair<std::string_view, std::uint64_t>> gone;
   for (const ContentsDropped::Version& version : dropped.versions()) gone.emplace(version.file_id(), version.number());
   auto& kept = *state.mutable_kept();
@@ -63,24 +63,24 @@ void fold_dropped(Cluster& state, const ContentsDropped& dropped) {
 
 }  // namespace
 
-Versions named(const Cluster& cluster, bool secret, const std::string& name, const std::string& content) {
+Versions named(const KeptContents& state, bool secret, const std::string& name, const std::string& content) {
   Versions found;
-  for (const KeptContent& version : cluster.kept())
+  for (const KeptContent& version : state.kept())
     if (version.secret() == secret && version.name() == name && (content.empty() || version.payload() == content))
       found.push_back(&version);
   return found;
 }
 
-Versions concerned_by(const Cluster& cluster, const Command& command) {
+Versions concerned_by(const KeptContents& state, const Command& command) {
   switch (command.body_case()) {
     case Command::kRestoreSecret:
-      return named(cluster, true, command.restore_secret().spec().name(), command.restore_secret().content());
+      return named(state, true, command.restore_secret().spec().name(), command.restore_secret().content());
     case Command::kRestoreConfig:
-      return named(cluster, false, command.restore_config().spec().name(), command.restore_config().content());
+      return named(state, false, command.restore_config().spec().name(), command.restore_config().content());
     case Command::kPurgeSecret:
-      return named(cluster, true, command.purge_secret().name());
+      return named(state, true, command.purge_secret().name());
     case Command::kPurgeConfig:
-      return named(cluster, false, command.purge_config().name());
+      return named(state, false, command.purge_config().name());
     default:
       return {};
   }
@@ -91,11 +91,11 @@ std::string tag_of(const Cluster& cluster, const KeptContent& version) {
   return tag == cluster.tags().end() || !settings::is_on(cluster.spec(), settings::kSecretsKeep) ? "" : tag->name();
 }
 
-Expiry expiry(const Cluster& cluster, std::int64_t now_ns, ClockJump jump) {
+Expiry expiry(const KeptContents& state, const Cluster& cluster, std::int64_t now_ns, ClockJump jump) {
   const std::int64_t keep_ns = settings::duration_ns(cluster.spec(), settings::kSecretsKeep);
   Expiry found;
   KeptTotal total;
-  for (auto each = cluster.kept().rbegin(); each != cluster.kept().rend(); ++each) {
+  for (auto each = state.kept().rbegin(); each != state.kept().rend(); ++each) {
     const KeptContent& version = *each;
     if (!tag_of(cluster, version).empty()) continue;
     const std::int64_t end_ns = jump.expiry_ns(version.until_ns(), keep_ns);
@@ -109,7 +109,7 @@ Expiry expiry(const Cluster& cluster, std::int64_t now_ns, ClockJump jump) {
   return found;
 }
 
-Event keep(const Cluster& cluster, const File& file, bool secret) {
+Event keep(const KeptContents& state, const File& file, bool secret) {
   KeptContent version;
   version.set_secret(secret);
   version.set_file_id(file.id());
@@ -120,22 +120,23 @@ Event keep(const Cluster& cluster, const File& file, bool secret) {
   version.set_payload_size(file.spec().payload_size());
   version.set_since_index(file.versions().since_index());
   version.set_since_ns(version.since_index() != 0 ? file.versions().since_ns() : file.created_at_ns());
-  return kept_event(cluster, std::move(version));
+  return kept_event(state, std::move(version));
 }
 
-std::optional<Event> renew(const Cluster& cluster, const File& file, bool secret, const std::string& content) {
-  const Versions kept = named(cluster, secret, file.spec().name(), content);
+std::optional<Event> renew(const KeptContents& state, const Cluster& cluster, const File& file, bool secret,
+                           const std::string& content) {
+  const Versions kept = named(state, secret, file.spec().name(), content);
   if (kept.empty() || !settings::is_on(cluster.spec(), settings::kSecretsKeep)) return std::nullopt;
   KeptContent version;
   version.set_secret(secret);
   version.set_file_id(kept.back()->file_id());
   version.set_number(kept.back()->number());
   version.set_name(kept.back()->name());
-  return kept_event(cluster, std::move(version));
+  return kept_event(state, std::move(version));
 }
 
-std::vector<Event> released(const Cluster& cluster, const ServiceSpec& before, const ServiceSpec& after,
-                            const file_versions::FindFile& find) {
+std::vector<Event> released(const KeptContents& state, const Cluster& cluster, const ServiceSpec& before,
+                            const ServiceSpec& after, const file_versions::FindFile& find) {
   std::vector<Event> events;
   std::set<std::string> done;  // contents that need no event, or have one
   file_versions::each_reference(after, [&](const FileReference& reference, bool secret) {
@@ -146,15 +147,15 @@ std::vector<Event> released(const Cluster& cluster, const ServiceSpec& before, c
     if (file == nullptr) return;
     const std::string& content = file_versions::content_of(*file, reference);
     if (content == file->spec().payload() || !done.insert(content).second) return;
-    if (auto event = renew(cluster, *file, secret, content)) events.push_back(*std::move(event));
+    if (auto event = renew(state, cluster, *file, secret, content)) events.push_back(*std::move(event));
   });
   return events;
 }
 
-Decision drop(const Cluster& cluster, const Versions& versions, const std::set<std::string>& current) {
+Decision drop(const KeptContents& state, const Versions& versions, const std::set<std::string>& current) {
   Decision decision;
   if (versions.empty()) return decision;
-  Event event = event_for(cluster.id());
+  Event event = event_for(state.id());
   std::set<std::string> erased;
   for (const KeptContent* version : versions) {
     ContentsDropped::Version& dropped = *event.mutable_contents_dropped()->add_versions();
@@ -165,16 +166,14 @@ Decision drop(const Cluster& cluster, const Versions& versions, const std::set<s
     if (!current.contains(version->payload())) erased.insert(version->payload());
   }
   const std::set<const KeptContent*> going{versions.begin(), versions.end()};
-  for (const KeptContent& version : cluster.kept())
+  for (const KeptContent& version : state.kept())
     if (!going.contains(&version)) erased.erase(version.payload());
   decision.events.push_back(std::move(event));
   for (const std::string& content : erased) erase_payload(content, decision);
   return decision;
 }
 
-bool is_about_kept(const Event& event) { return event.has_content_kept() || event.has_contents_dropped(); }
-
-void evolve(Cluster& state, const Event& event, const RecordHead& head) {
+void evolve(KeptContents& state, const Event& event, const RecordHead& head) {
   if (event.has_content_kept()) return fold_kept(state, event.content_kept().content(), head);
   fold_dropped(state, event.contents_dropped());
 }

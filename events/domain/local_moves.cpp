@@ -5,7 +5,7 @@
 namespace skein::local_moves {
 namespace {
 
-void move_homes(Cluster& state, const VolumeMove& move, std::uint64_t index) {
+void move_homes(Storage& state, const VolumeMove& move, std::uint64_t index) {
   for (VolumeHome& home : *state.mutable_volumes()) {
     if (home.volume() != move.volume() || home.node_id() != move.from()) continue;
     home.set_node_id(move.to());
@@ -16,12 +16,12 @@ void move_homes(Cluster& state, const VolumeMove& move, std::uint64_t index) {
 
 }  // namespace
 
-const VolumeMove* find(const Cluster& state, const std::string& volume) {
+const VolumeMove* find(const Storage& state, const std::string& volume) {
   const auto found = std::ranges::find(state.local_moves(), volume, &VolumeMove::volume);
   return found == state.local_moves().end() ? nullptr : &*found;
 }
 
-void evolve(Cluster& state, const Event& event, const RecordHead& head) {
+void evolve(Storage& state, const Event& event, const RecordHead& head) {
   if (event.has_local_move_begun()) {
     VolumeMove& begun = *state.add_local_moves() = event.local_move_begun().move();
     return begun.set_index(head.index);

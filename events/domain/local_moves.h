@@ -1,4 +1,4 @@
-// Moves of plain volumes between nodes (docs/dev/design/volumes.md). Part of the cluster aggregate; the events are
+// Moves of plain volumes between nodes (docs/dev/design/volumes.md). Part of Storage; the events are
 // decided in actors/plan/volume. Pure.
 #pragma once
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace skein::local_moves {
 
-const VolumeMove* find(const Cluster& state, const std::string& volume);  // nullptr: it is not being moved
-void evolve(Cluster& state, const Event& event, const RecordHead& head);
+const VolumeMove* find(const Storage& state, const std::string& volume);  // nullptr: it is not being moved
+void evolve(Storage& state, const Event& event, const RecordHead& head);
 
 }  // namespace skein::local_moves

@@ -8,11 +8,11 @@
 namespace skein::plain_backups {
 namespace {
 
-auto homes_named(Cluster& state, const std::string& volume) {
+auto homes_named(Storage& state, const std::string& volume) {
   return std::ranges::equal_range(*state.mutable_volumes(), volume, {}, &VolumeHome::volume);
 }
 
-void begin_plain_restore(Cluster& state, const PlainRestoreBegun& begun, std::uint64_t index) {
+void begin_plain_restore(Storage& state, const PlainRestoreBegun& begun, std::uint64_t index) {
   for (VolumeHome& home : homes_named(state, begun.volume())) {
     if (!std::ranges::contains(begun.services(), home.service())) continue;
     *home.mutable_restore() = begun.restore();
@@ -20,7 +20,7 @@ void begin_plain_restore(Cluster& state, const PlainRestoreBegun& begun, std::ui
   }
 }
 
-void end_plain_restore(Cluster& state, const PlainRestoreEnded& ended, std::uint64_t index) {
+void end_plain_restore(Storage& state, const PlainRestoreEnded& ended, std::uint64_t index) {
   for (VolumeHome& home : homes_named(state, ended.volume())) {
     if (!home.has_restore() || home.restore().index() != ended.index()) continue;
     if (ended.failure().empty()) {
@@ -35,7 +35,7 @@ void end_plain_restore(Cluster& state, const PlainRestoreEnded& ended, std::uint
 
 }  // namespace
 
-const PlainRestore* restore_of(const Cluster& state, const std::string& volume, const std::string& service) {
+const PlainRestore* restore_of(const Storage& state, const std::string& volume, const std::string& service) {
   const VolumeHome* own = volume_homes::find(state, {volume, service});
   for (const VolumeHome* home : volume_homes::of_volume(state, volume))
     if (home->has_restore() && (own == nullptr || own->node_id().empty() || own == home)) return &home->restore();
@@ -46,7 +46,7 @@ bool is_about_plain_backup(const Event& event) {
   return event.has_plain_backup_ended() || event.has_plain_restore_begun() || event.has_plain_restore_ended();
 }
 
-void evolve(Cluster& state, const Event& event, const RecordHead& head) {
+void evolve(Storage& state, const Event& event, const RecordHead& head) {
   if (event.has_plain_restore_begun()) return begin_plain_restore(state, event.plain_restore_begun(), head.index);
   if (event.has_plain_restore_ended()) return end_plain_restore(state, event.plain_restore_ended(), head.index);
   const PlainBackupEnded& ended = event.plain_backup_ended();

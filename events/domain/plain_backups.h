@@ -15,9 +15,9 @@ namespace skein::plain_backups {
 inline constexpr std::uint32_t kLevel = 3;  // of the log, for these events
 
 // The restore for which a task of `service` must wait before it mounts `volume`; nullptr: none.
-const PlainRestore* restore_of(const Cluster& state, const std::string& volume, const std::string& service);
+const PlainRestore* restore_of(const Storage& state, const std::string& volume, const std::string& service);
 
 bool is_about_plain_backup(const Event& event);
-void evolve(Cluster& state, const Event& event, const RecordHead& head);
+void evolve(Storage& state, const Event& event, const RecordHead& head);
 
 }  // namespace skein::plain_backups

@@ -4,6 +4,8 @@
 #include <tuple>
 #include <utility>
 
+#include "events/domain/stamp.h"
+
 namespace skein::problems {
 namespace {
 
@@ -45,13 +47,9 @@ const Problem* of_event(const Event& event) {
   return event.has_problem_ended() ? &event.problem_ended().problem() : nullptr;
 }
 
-void evolve(std::vector<Problem>& open, const Event& event) {
+void evolve(ProblemList& open, const Event& event, const RecordHead& /*head*/) {
   const Problem* problem = of_event(event);
-  if (problem == nullptr) return;
-  const std::string key = key_of(*problem);
-  auto place = std::ranges::lower_bound(open, key, {}, key_of);
-  if (place != open.end() && key_of(*place) == key) place = open.erase(place);
-  if (event.has_problem_began()) open.insert(place, *problem);
+  set_in_sorted(*open.mutable_problems(), key_of, key_of(*problem), event.has_problem_began() ? problem : nullptr);
 }
 
 void sort_for_people(std::vector<Problem>& problems) {

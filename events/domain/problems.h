@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "events/proto/events.pb.h"
+#include "events/domain/decision.h"
 
 namespace skein::problems {
 
@@ -24,8 +24,8 @@ inline constexpr const char* kNoReserve = "manager-log-space";
 std::string key_of(const Problem& problem);  // equal for the same problem; begins with the object's id
 Event began(Problem problem);
 Event ended(Problem problem);
-void evolve(std::vector<Problem>& open, const Event& event);  // keeps them in the order of their keys
-const Problem* of_event(const Event& event);                  // nullptr: the event is of another kind
-void sort_for_people(std::vector<Problem>& problems);         // critical ones first, then by kind, name and code
+void evolve(ProblemList& open, const Event& event, const RecordHead& head);  // in the order of their keys
+const Problem* of_event(const Event& event);                                 // nullptr: the event is of another kind
+void sort_for_people(std::vector<Problem>& problems);  // critical ones first, then by kind, name and code
 
 }  // namespace skein::problems

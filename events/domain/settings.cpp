@@ -182,8 +182,8 @@ Result<Decision> decide(const Cluster& state, const ChangeSetting& command) {
 }
 
 // Backups that exist are removed only when a user says so.
-Decision complete(const Cluster& state) {
-  const bool has_backups = state.has_backup() || is_on(state.spec(), kBackupSecret);
+Decision complete(const Cluster& state, bool has_had_backup) {
+  const bool has_backups = has_had_backup || is_on(state.spec(), kBackupSecret);
   Decision decision;
   for (const Setting& setting : kSettings)
     if (!setting.recommended.empty() && entry_of(state.spec(), setting.name) == nullptr &&

@@ -62,7 +62,8 @@ void set_recommended(ClusterSpec& spec);
 
 // Refused: there is no such setting; the value is not of its kind.
 Result<Decision> decide(const Cluster& state, const ChangeSetting& command);
-Decision complete(const Cluster& state);  // gives each setting without an entry its recommended value
+Decision complete(const Cluster& state,
+                  bool has_had_backup);  // gives each setting without an entry its recommended value
 void evolve(ClusterSpec& spec, const SettingChanged& changed);
 
 }  // namespace skein::settings

@@ -1,5 +1,7 @@
 // What every fold does alike: the state takes its revision and times from the record. Pure: any thread.
 #pragma once
+#include <algorithm>
+#include <functional>
 #include <string>
 
 #include "events/domain/decision.h"
@@ -32,6 +34,17 @@ bool same_list(const google::protobuf::RepeatedPtrField<Message>& a,
   for (int i = 0; i < a.size(); ++i)
     if (!same(a[i], b[i])) return false;
   return true;
+}
+
+// Replaces the element with this key in a list that is sorted by `key_of`. nullptr removes it.
+template <class Message, class KeyOf>
+void set_in_sorted(google::protobuf::RepeatedPtrField<Message>& list, KeyOf key_of, const std::string& key,
+                   const Message* value) {
+  const auto at = std::ranges::lower_bound(list, key, {}, key_of) - list.begin();
+  if (at < list.size() && std::invoke(key_of, list.begin()[at]) == key) list.erase(list.begin() + at);
+  if (value == nullptr) return;
+  *list.Add() = *value;
+  std::rotate(list.pointer_begin() + at, list.pointer_end() - 1, list.pointer_end());
 }
 
 // Destroys a detached payload with the record that this event is in. No digest, nothing to destroy.

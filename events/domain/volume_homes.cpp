@@ -4,15 +4,19 @@
 #include <tuple>
 #include <utility>
 
+#include "events/domain/backup.h"
+#include "events/domain/local_moves.h"
+#include "events/domain/plain_backups.h"
 #include "events/domain/settings.h"
 #include "events/domain/spec/owned_volumes.h"
 #include "events/domain/spec/skein_labels.h"
+#include "events/domain/stamp.h"
 
 namespace skein::volume_homes {
 namespace {
 
 // The position of the first home that is not before this one.
-int position_of(const Cluster& state, const std::string& volume, const std::string& service) {
+int position_of(const Storage& state, const std::string& volume, const std::string& service) {
   const auto is_before = [&](const VolumeHome& home) {
     return std::tie(home.volume(), home.service()) < std::tie(volume, service);
   };
@@ -20,13 +24,13 @@ int position_of(const Cluster& state, const std::string& volume, const std::stri
   return static_cast<int>(std::partition_point(homes.begin(), homes.end(), is_before) - homes.begin());
 }
 
-bool is_at(const Cluster& state, int position, const std::string& volume, const std::string& service) {
+bool is_at(const Storage& state, int position, const std::string& volume, const std::string& service) {
   return position < state.volumes_size() && state.volumes(position).volume() == volume &&
          state.volumes(position).service() == service;
 }
 
 template <class Body>
-VolumeHome& home_of(Cluster& state, const Body& body) {
+VolumeHome& home_of(Storage& state, const Body& body) {
   const int position = position_of(state, body.volume(), body.service());
   auto& homes = *state.mutable_volumes();
   if (!is_at(state, position, body.volume(), body.service())) {
@@ -47,14 +51,14 @@ void describe(To& to, const From& from) {
 }
 
 // `from` is nullptr if there was no home; `to` has no node if the data is given up.
-void move_home(const Cluster& state, const VolumeHome* from, const VolumeHome& to, Decision& decision) {
+void move_home(const Storage& state, const VolumeHome* from, const VolumeHome& to, Decision& decision) {
   if (from != nullptr && from->node_id() == to.node_id()) return;
   if (from != nullptr && !from->node_id().empty())
     describe(*decision.events.emplace_back(event_for(state.id())).mutable_volume_left_behind(), *from);
   if (!to.node_id().empty()) describe(*decision.events.emplace_back(event_for(state.id())).mutable_volume_placed(), to);
 }
 
-Result<void> check_new_home(const Cluster& state, const VolumeHome& home) {
+Result<void> check_new_home(const Storage& state, const VolumeHome& home) {
   if (home.volume().empty() || home.volume().size() > kNameMax || home.service().size() > kNameMax)
     return Refusal{Errc::invalid, "names of volumes and services have 1 to 255 characters"};
   if (state.volumes_size() < kHomesMax) return {};
@@ -78,26 +82,26 @@ Result<void> check_one_node(const std::vector<const VolumeHome*>& homes) {
 
 }  // namespace
 
-const VolumeHome* find(const Cluster& state, const Key& key) {
+const VolumeHome* find(const Storage& state, const Key& key) {
   const int position = position_of(state, key.volume, key.service);
   return is_at(state, position, key.volume, key.service) ? &state.volumes(position) : nullptr;
 }
 
-std::vector<const VolumeHome*> of_volume(const Cluster& state, const std::string& volume) {
+std::vector<const VolumeHome*> of_volume(const Storage& state, const std::string& volume) {
   std::vector<const VolumeHome*> homes;
   for (int at = position_of(state, volume, {}); at < state.volumes_size() && state.volumes(at).volume() == volume; ++at)
     homes.push_back(&state.volumes(at));
   return homes;
 }
 
-std::uint64_t index_on_node(const Cluster& state, const std::string& volume, const std::string& node_id) {
+std::uint64_t index_on_node(const Storage& state, const std::string& volume, const std::string& node_id) {
   std::uint64_t index = 0;
   for (const VolumeHome* home : of_volume(state, volume))
     if (home->node_id() == node_id) index = std::max(index, home->index());
   return index;
 }
 
-Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const std::set<Key>& forget) {
+Decision record(const Storage& state, const std::vector<VolumeHome>& seen, const std::set<Key>& forget) {
   Decision decision;
   int room = kHomesMax - state.volumes_size();
   for (const Key& key : forget) {
@@ -115,7 +119,7 @@ Decision record(const Cluster& state, const std::vector<VolumeHome>& seen, const
   return decision;
 }
 
-Decision record_old_copy(const Cluster& state, const VolumeMove& move) {
+Decision record_old_copy(const Storage& state, const VolumeMove& move) {
   Decision decision;
   for (const VolumeHome* home : of_volume(state, move.volume())) {
     if (home->node_id() != move.to()) continue;
@@ -127,7 +131,7 @@ Decision record_old_copy(const Cluster& state, const VolumeMove& move) {
   return decision;
 }
 
-Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, const Node* to, bool service_exists) {
+Result<Decision> decide(const Storage& state, const ReleaseVolume& command, const Node* to, bool service_exists) {
   std::vector<const VolumeHome*> homes = of_volume(state, command.volume());
   const auto other = std::ranges::max_element(
       homes, {}, [](const VolumeHome* home) { return home->node_id().empty() ? 0 : home->index(); });
@@ -158,10 +162,10 @@ Result<Decision> decide(const Cluster& state, const ReleaseVolume& command, cons
 }
 
 // A service that had several replicas before it was scaled to 0 may have them again.
-Result<void> check_one_user(const Cluster& state, const Service* present, const ServiceSpec& wanted,
-                            const std::function<bool(const VolumeHome&)>& is_mounted) {
+Result<void> check_one_user(const Storage& state, const ClusterSpec& cluster, const Service* present,
+                            const ServiceSpec& wanted, const std::function<bool(const VolumeHome&)>& is_mounted) {
   if (state.volumes().empty() || service::has_disposable_volumes(wanted)) return {};
-  if (!settings::is_on(state.spec(), settings::kVolumesWait)) return {};
+  if (!settings::is_on(cluster, settings::kVolumesWait)) return {};
   const Service& before = present == nullptr ? Service::default_instance() : *present;
   const bool is_stopped = before.spec().has_replicated() && before.spec().replicated().replicas() == 0;
   for (const Mount& mount : wanted.task().container().mounts()) {
@@ -179,11 +183,7 @@ Result<void> check_one_user(const Cluster& state, const Service* present, const 
   return {};
 }
 
-bool is_about_volume(const Event& event) {
-  return event.has_volume_placed() || event.has_volume_left_behind() || event.has_volume_forgotten();
-}
-
-void evolve(Cluster& state, const Event& event, const RecordHead& head) {
+void evolve(Storage& state, const Event& event, const RecordHead& head) {
   if (event.has_volume_placed()) {
     VolumeHome& home = home_of(state, event.volume_placed());
     describe(home, event.volume_placed());
@@ -196,12 +196,19 @@ void evolve(Cluster& state, const Event& event, const RecordHead& head) {
     home.clear_restore();
     home.set_left_on(event.volume_left_behind().hostname());
     home.set_index(head.index);
-  } else {
+  } else if (event.has_volume_forgotten()) {
     const VolumeForgotten& forgotten = event.volume_forgotten();
     const int position = position_of(state, forgotten.volume(), forgotten.service());
     if (is_at(state, position, forgotten.volume(), forgotten.service()))
       state.mutable_volumes()->DeleteSubrange(position, 1);
+  } else if (plain_backups::is_about_plain_backup(event)) {
+    plain_backups::evolve(state, event, head);
+  } else if (event.has_backup_begun() || event.has_backup_ended()) {
+    backup::evolve(*state.mutable_backup(), event, head);
+  } else {
+    local_moves::evolve(state, event, head);
   }
+  stamp_changed(state, head);
 }
 
 }  // namespace skein::volume_homes

@@ -31,7 +31,8 @@ std::uint32_t level_of(const Event& event) {
     return kValuesByFieldLevel;
   if (plain_backups::is_about_plain_backup(event)) return plain_backups::kLevel;
   if (!event.access_token_created().token().scopes().empty()) return access::kScopesLevel;
-  if (event.body_case() >= Event::kVolumeCreated && event.body_case() <= Event::kCertificateRemoved) return 2;
+  if (event.body_case() > Event::kCertificateRemoved) return kLogLevel;  // aggregates of this release
+  if (event.body_case() >= Event::kVolumeCreated) return 2;
   if (spec.task().container().has_pin() || route::has_routes(spec) || volume::names_driver(spec)) return 2;
   switch (event.body_case()) {
     case Event::kClockStepped:

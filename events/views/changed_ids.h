@@ -15,7 +15,8 @@ class ChangedIds {
   using Ids = IdSet;
 
   void note(Aggregate kind, const std::string& id) {
-    if (ids_[static_cast<std::size_t>(kind)].insert(id).second) ++count_;
+    if (row_of(kind).is_singleton()) kind = row_of(kind).host;
+    if (kind != Aggregate::log && ids_[static_cast<std::size_t>(kind)].insert(id).second) ++count_;
   }
   void clear() { *this = {}; }
   const Ids& of(Aggregate kind) const { return ids_[static_cast<std::size_t>(kind)]; }

@@ -4,11 +4,8 @@
 #include <utility>
 
 #include "events/base/check.h"
-#include "events/domain/access.h"
 #include "events/domain/cluster.h"
 #include "events/domain/erased_values.h"
-#include "events/domain/erasure.h"
-#include "events/domain/problems.h"
 #include "events/domain/task.h"
 
 namespace skein {
@@ -51,7 +48,7 @@ void Fold::run_without_changes() {
 
 void Fold::fold_all_but_tasks() {
   for (const Event& event : record_.events()) {
-    const Aggregate kind = aggregate_of(event);
+    const Aggregate kind = owner_of(event);
     if (kind != Aggregate::task) fold(kind, event);
   }
 }
@@ -77,7 +74,8 @@ void Fold::fold(Aggregate kind, const Event& event) {
       CHECK(event.ignorable(), "event of a kind that this version does not support");
       return;
     default:
-      return fold_object(kind, event);
+      if (event.has_values_erased()) fold_erasure(event);
+      return row_of(kind).is_singleton() ? fold_singleton(kind, event) : fold_object(kind, event);
   }
 }
 
@@ -88,16 +86,12 @@ Change& Fold::change_of(Aggregate kind, const std::string& id) {
   return changes_[at->second];
 }
 
-// What the log says of itself, and what stands beside the state, changes no aggregate; a step of the clock does.
+// What the log says of itself changes no aggregate; a step of the clock does.
 void Fold::fold_log(const Event& event) {
   if (event.has_clock_stepped()) fold_clock_step(event.clock_stepped());
-  if (event.has_values_erased()) fold_erasure(event);
-  if (event.has_values_erased() || event.has_erasure_finished()) erasure::evolve(tables_.erasures, event, head_);
   if (event.has_log_level_raised()) tables_.log_level = event.log_level_raised().level();
   if (event.has_membership_changed())
     tables_.managers = {event.membership_changed().peers().begin(), event.membership_changed().peers().end()};
-  access::evolve(tables_.access_tokens, event);
-  problems::evolve(tables_.problems, event);
   if (const ServicePtr service = event.has_image_ran() ? tables_.services().get(event.id()) : nullptr) {
     tables_.images.note(event, head_.index, tables_.specs);
     change_of(Aggregate::service, event.id()).state = service;  // unchanged, but stored states have its images with it
@@ -123,7 +117,8 @@ void Fold::fold_erasure(const Event& event) {
 }
 
 void Fold::fold_cluster(const Event& event) {
-  if (!tables_.cluster) {
+  const bool founds = !tables_.cluster;
+  if (founds) {
     if (!creates_object(event)) return;
     tables_.cluster = std::make_shared<Cluster>();
   }
@@ -132,6 +127,25 @@ void Fold::fold_cluster(const Event& event) {
   cluster::evolve(copy_on_write(tables_.cluster), event, head_);
   tables_.removals.issued_for(tables_.cluster->spec().node_cert_expiry_ns());
   change.state = ClusterPtr{tables_.cluster};
+  if (founds) split_cluster(*tables_.cluster);  // the singletons get its id
+}
+
+void Fold::split_cluster(Cluster joined) {
+  tables_.split_cluster(std::move(joined));
+  const std::string& id = tables_.cluster->id();
+  change_of(Aggregate::cluster, id).state = ClusterPtr{tables_.cluster};
+  for (const AggregateRow& row : singleton_rows())
+    if (row.host == Aggregate::cluster) change_of(row.kind, id).state = tables_.singletons.of(row.kind);
+}
+
+void Fold::fold_singleton(Aggregate kind, const Event& event) {
+  const bool is_of_cluster = row_of(kind).host == Aggregate::cluster;
+  if (is_of_cluster && !tables_.cluster) return;
+  Change& change = change_of(kind, is_of_cluster ? tables_.cluster->id() : std::string{});
+  change.state = std::monostate{};  // let go, so that the state can change in place
+  visit_singleton(row_of(kind),
+                  [&]<class State>(Evolve<State> evolve) { evolve(tables_.singletons.edit<State>(), event, head_); });
+  change.state = tables_.singletons.of(kind);
 }
 
 template <class State>
@@ -162,7 +176,10 @@ void Fold::fold_object(Aggregate kind, const Event& event) {
 }
 
 void Fold::fold_node(const Event& event) {
-  if (event.has_node_removed() || event.has_node_described()) erasure::evolve(tables_.erasures, event, head_);
+  const Erasures& erasures = *tables_.singletons.get<Erasures>();
+  if (event.has_node_removed() ? !erasures.finished().empty() || !erasures.outputs().empty()
+                               : event.has_node_described() && !erasures.outputs().empty())
+    fold_singleton(Aggregate::erasures, event);
   if (event.has_node_removed() && tables_.nodes().contains(event.id()))
     tables_.removals.note(event.id(), record_.at_ns());
   fold_object(Aggregate::node, event);

@@ -32,6 +32,8 @@ class Fold {
   void fold_clock_step(const ClockStepped& stepped);  // REQUIRES: the only event of its record
   void fold_node(const Event& event);
   void fold_cluster(const Event& event);
+  void fold_singleton(Aggregate kind, const Event& event);
+  void split_cluster(Cluster joined);
   void fold_service(const Event& event);
   void fold_task_with_change(const Event& event);
   // Takes and returns the number of the event's task, or kNone if it does not exist.

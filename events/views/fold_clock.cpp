@@ -63,11 +63,24 @@ class ClockStep {
     return state;
   }
 
+  template <class State>
+  void move_periods(State& /*has_none*/) const {}
+
+  void move_periods(KeptContents& state) const {
+    for (KeptContent& version : *state.mutable_kept()) version.set_until_ns(moved_mark(version.until_ns()));
+  }
+
   // A token that was created while the time was ahead keeps its lifetime.
-  void move_token(AccessToken& token) const {
-    if (!goes_back() || token.created_at_ns() <= to_ns_) return;
-    token.set_created_at_ns(moved_mark(token.created_at_ns()));
-    token.set_expires_at_ns(moved_mark(token.expires_at_ns()));
+  void move_periods(AccessTokens& state) const {
+    for (AccessToken& token : *state.mutable_access_tokens()) {
+      if (!goes_back() || token.created_at_ns() <= to_ns_) continue;
+      token.set_created_at_ns(moved_mark(token.created_at_ns()));
+      token.set_expires_at_ns(moved_mark(token.expires_at_ns()));
+    }
+  }
+
+  void move_periods(ProblemList& open) const {
+    for (Problem& problem : *open.mutable_problems()) problem.set_since_ns(std::min(problem.since_ns(), to_ns_));
   }
 
  private:
@@ -80,7 +93,7 @@ class ClockStep {
         return date;
       });
     };
-    if (tables_.cluster) collect(*tables_.cluster);
+    if (tables_.cluster) collect(tables_.singletons.join(*tables_.cluster));
     each_table(tables_, [&](const AggregateRow&, const auto& table) {
       for (const auto& state : table.all()) collect(*state);
     });
@@ -99,13 +112,6 @@ class ClockStep {
   // been set by a correct clock, so it stays.
   std::int64_t moved_mark(std::int64_t mark) const {
     return mark == 0 || (goes_back() && mark <= to_ns_) ? mark : mark + (to_ns_ - from_ns_);
-  }
-
-  template <class State>
-  void move_periods(State& /*has_none*/) const {}
-
-  void move_periods(Cluster& cluster) const {
-    for (KeptContent& version : *cluster.mutable_kept()) version.set_until_ns(moved_mark(version.until_ns()));
   }
 
   void move_periods(Node& node) const {
@@ -154,14 +160,18 @@ void Fold::fold_clock_step(const ClockStepped& stepped) {
       change_of(row.kind, before->id()).state = table.get(before->id());
     }
   };
-  if (tables_.cluster) {
-    auto after = std::make_shared<Cluster>(step.moved(*tables_.cluster));
-    if (!same(*after, *tables_.cluster)) change_of(Aggregate::cluster, after->id()).state = ClusterPtr{after};
-    tables_.cluster = std::move(after);
+  if (tables_.cluster) {  // joined, because only the newest date of it and its singletons is stored
+    const Cluster before = tables_.singletons.join(*tables_.cluster);
+    if (Cluster after = step.moved(before); !same(after, before)) split_cluster(std::move(after));
   }
   each_table(tables_, move_all);
-  for (AccessToken& token : tables_.access_tokens) step.move_token(token);
-  for (Problem& problem : tables_.problems) problem.set_since_ns(std::min(problem.since_ns(), head_.at_ns));
+  for (const AggregateRow& row : singleton_rows())
+    visit_singleton(row, [&]<class State>(Evolve<State>) {
+      const StatePtr<State> before = tables_.singletons.get<State>();
+      step.move_periods(tables_.singletons.edit<State>());
+      const Object after{row.kind, tables_.singletons.of(row.kind)};
+      if (!same(*after.as<State>(), *before)) change_of(row.kind, after.id()).state = after.state();
+    });
   for (const TaskTable::Number task : tables_.tasks.all()) {
     const TaskPtr before = tables_.tasks.get(task);
     Task after = step.moved(*before);

@@ -14,10 +14,8 @@ void write_head_fields(const ViewTables& tables, Stored& out) {
   *out.mutable_removed_nodes() = tables.removals.all();
   for (const RaftPeer& manager : tables.managers) *out.add_managers() = manager;
   out.set_log_level(tables.log_level);
-  if (!tables.erasures.records().empty()) *out.mutable_erasures() = tables.erasures;
   for (const TimeSetBack& each : tables.set_back) *out.add_set_back() = each;
-  for (const AccessToken& token : tables.access_tokens) *out.add_access_tokens() = token;
-  for (const Problem& problem : tables.problems) *out.add_problems() = problem;
+  tables.singletons.write_to(out);
 }
 
 // Without the removed nodes, which the caller restores.
@@ -29,10 +27,8 @@ void read_head_fields(const Stored& stored, ViewTables& tables) {
   tables.record_digest = stored.record_digest();
   tables.managers = {stored.managers().begin(), stored.managers().end()};
   tables.log_level = stored.log_level();
-  tables.erasures = stored.erasures();
   tables.set_back = {stored.set_back().begin(), stored.set_back().end()};
-  tables.access_tokens = {stored.access_tokens().begin(), stored.access_tokens().end()};
-  tables.problems = {stored.problems().begin(), stored.problems().end()};
+  tables.singletons.read_from(stored);
 }
 
 }  // namespace skein

@@ -17,10 +17,16 @@ const Part& part_of(const AnyState& any, const Select& select) {
 }
 
 template <class State>
-const Labels& labels_in(const State& state) {
-  return state.spec().labels();
+const std::string& id_in(const State& state) {
+  if constexpr (requires { state.id(); }) return state.id();
+  return File::default_instance().id();
 }
-const Labels& labels_in(const Task& /*has_none*/) { return FileSpec::default_instance().labels(); }
+
+template <class State>
+const Labels& labels_in(const State& state) {
+  if constexpr (requires { state.spec(); }) return state.spec().labels();
+  return FileSpec::default_instance().labels();
+}
 
 }  // namespace
 
@@ -36,7 +42,7 @@ const google::protobuf::Message& Object::message() const {
 
 const std::string& Object::id() const {
   return part_of<std::string>(
-      state_, [](const auto& state) -> const auto& { return state.id(); });
+      state_, [](const auto& state) -> const auto& { return id_in(state); });
 }
 
 const std::string& Object::name() const {
@@ -50,9 +56,11 @@ const Labels& Object::labels() const {
 }
 
 std::int64_t Object::created_at_ns() const {
-  return std::visit(overloaded{[](std::monostate) { return std::int64_t{0}; },
-                               [](const auto& state) { return std::int64_t{state->created_at_ns()}; }},
-                    state_);
+  const auto date_in = [](const auto& state) -> std::int64_t {
+    if constexpr (requires { state->created_at_ns(); }) return state->created_at_ns();
+    return 0;
+  };
+  return std::visit(date_in, state_);
 }
 
 const google::protobuf::Descriptor* state_message_of(Aggregate kind) {

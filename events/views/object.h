@@ -13,7 +13,8 @@ using Labels = google::protobuf::RepeatedPtrField<Label>;
 // The name by which users know an object: the name in its spec, or a node's host name. Tasks have none of their own.
 template <class State>
 const std::string& object_name(const State& state) {
-  return state.spec().name();
+  if constexpr (requires { state.spec(); }) return state.spec().name();
+  return FileSpec::default_instance().name();
 }
 inline const std::string& object_name(const Node& node) { return node.description().hostname(); }
 inline const std::string& object_name(const Task& task) { return task.id(); }
@@ -33,7 +34,7 @@ class Object {
     return state != nullptr ? *state : nullptr;
   }
 
-  // These REQUIRE that it is not empty.
+  // These REQUIRE that it is not empty. What a singleton lacks is empty or 0.
   const google::protobuf::Message& message() const;
   const std::string& id() const;
   const std::string& name() const;

@@ -30,9 +30,9 @@ std::vector<NeededPayload> needed_payloads(const View& state) {
   for (const Object& certificate : state.objects(Aggregate::certificate))
     for (const std::string& digest : payloads_in_part(certificate.message()))
       add(digest, "certificate " + certificate.name());
-  const ClusterPtr cluster = state.cluster();
+  const ClusterPtr cluster = state.joined_cluster();
   if (!cluster) return needed;
-  for (const KeptContent& kept : cluster->kept())
+  for (const KeptContent& kept : state.kept_contents()->kept())
     add(kept.payload(),
         (kept.secret() ? "an earlier version of secret " : "an earlier version of config ") + kept.name());
   add(cluster->worker_token_payload(), "the join token of workers");

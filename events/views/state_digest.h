@@ -13,6 +13,6 @@ DigestSum state_digest(DigestKind kind, const State& state) {
   return DigestSum::of(kind, state);
 }
 DigestSum state_digest(DigestKind kind, const Node& state);
-DigestSum state_digest(DigestKind kind, const Cluster& state);
+DigestSum state_digest(DigestKind kind, Cluster state);
 
 }  // namespace skein

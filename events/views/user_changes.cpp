@@ -1,6 +1,7 @@
 #include "events/views/user_changes.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "events/views/state_digest.h"
 
@@ -32,7 +33,7 @@ std::uint64_t user_revision(const Snapshot& snapshot, const std::string& id, std
 }  // namespace
 
 DigestSum state_digest(DigestKind kind, const Node& state) { return digest_without_user_revision(kind, state); }
-DigestSum state_digest(DigestKind kind, const Cluster& state) { return digest_without_user_revision(kind, state); }
+DigestSum state_digest(DigestKind kind, Cluster state) { return digest_without_user_revision(kind, std::move(state)); }
 
 void move_user_changes_aside(Snapshot& snapshot) {
   for (Node& node : *snapshot.mutable_nodes()) move_aside(node, snapshot);

@@ -46,7 +46,7 @@ DigestSum ViewTables::settle() {
   });
   tasks.settle();
   for (const DigestSum& sum : {tasks.sum(), specs.sum(), commands.sum(), removals.sum()}) total += sum;
-  if (cluster) total += skein::state_digest(DigestKind::cluster, *cluster);
+  if (cluster) total += skein::state_digest(DigestKind::cluster, singletons.join(*cluster));
   return total;
 }
 
@@ -86,6 +86,12 @@ DigestSum View::digest_without_commands() const {
 }
 
 ClusterPtr View::cluster() const { return state_->cluster; }
+const Singletons& View::singletons() const { return state_->singletons; }
+
+ClusterPtr View::joined_cluster(bool with_homes) const {
+  if (!cluster()) return nullptr;
+  return std::make_shared<const Cluster>(singletons().join(*cluster(), with_homes ? 0 : Cluster::kVolumesFieldNumber));
+}
 
 Object View::object(Aggregate kind, std::string_view id) const {
   Object found;
@@ -174,11 +180,8 @@ std::vector<std::string> View::removed_nodes() const {
 
 const std::vector<RaftPeer>& View::managers() const { return state_->managers; }
 std::uint32_t View::log_level() const { return state_->log_level; }
-const Erasures& View::erasures() const { return state_->erasures; }
 bool View::lacks_values() const { return state_->specs.last_erasure() > state_->index; }
 std::vector<SpecPtr> View::specs() const { return state_->specs.all(); }
-const std::vector<AccessToken>& View::access_tokens() const { return state_->access_tokens; }
-const std::vector<Problem>& View::problems() const { return state_->problems; }
 const ServiceImages* View::images_of(std::string_view service_id) const { return state_->images.find(service_id); }
 
 const std::deque<RememberedCommand>& View::remembered_commands() const { return state_->commands.all(); }

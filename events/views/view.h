@@ -31,16 +31,17 @@
 #include "events/views/frozen_view.h"
 #include "events/views/object.h"
 #include "events/views/packed_task.h"
+#include "events/views/singletons.h"
 
 namespace skein {
 
 class ChangedIds;
 class DigestSum;
-class Erasures;
 class StateDelta;
 struct TaskSteps;
 
 using ClusterPtr = std::shared_ptr<const Cluster>;
+using StoragePtr = std::shared_ptr<const Storage>;
 using NodePtr = std::shared_ptr<const Node>;
 using ServicePtr = std::shared_ptr<const Service>;
 using TaskPtr = std::shared_ptr<const Task>;
@@ -77,7 +78,7 @@ class View {
   static View from_deltas(std::span<const StateDelta> newest_first);
 
   // Folds the next record. REQUIRES record.index() == index() + 1. Returns what changed, one entry an aggregate:
-  // first all but tasks, then tasks, each in the order of the record's events. Events of the log itself
+  // first all but tasks, then tasks, each in the order of the record's events. Most events of the log itself
   // (TermStarted ...) change no aggregate. What was born and ended within the record is there, as removed.
   std::vector<Change> apply(const Record& record);
   // The same, for a caller that needs no changes.
@@ -93,13 +94,10 @@ class View {
   // Raft's membership by the records up to index(); and what all managers can read (events/store/log_level.h).
   const std::vector<RaftPeer>& managers() const;
   std::uint32_t log_level() const;
-  const Erasures& erasures() const;
   // Whether a spec is without values that a later record erases. The state digest then differs from the one that this
   // index had (state_summary.h).
   bool lacks_values() const;
-  const std::vector<TimeSetBack>& set_back() const;       // where the log's time went back
-  const std::vector<AccessToken>& access_tokens() const;  // by name; those that have expired, too
-  const std::vector<Problem>& problems() const;           // that the log says began and have not ended
+  const std::vector<TimeSetBack>& set_back() const;  // where the log's time went back
   // The images that its tasks have run (ran_images.h); nullptr: none were logged. Not covered by the digest.
   const ServiceImages* images_of(std::string_view service_id) const;
   // Digest of the state, 32 bytes, the same on every manager at the same index and after restoring a snapshot.
@@ -109,6 +107,18 @@ class View {
   DigestSum digest_without_commands() const;  // the part of it that a View made from deltas has, too
 
   ClusterPtr cluster() const;  // nullptr before ClusterFounded
+  // A copy with the fields and the revision of its singletons, as answers have it. There may be thousands of homes.
+  ClusterPtr joined_cluster(bool with_homes = false) const;
+
+  // Never nullptr. The references are valid until the next record.
+  const Singletons& singletons() const;
+  StoragePtr storage() const { return singletons().get<Storage>(); }
+  StatePtr<KeptContents> kept_contents() const { return singletons().get<KeptContents>(); }
+  StatePtr<RouteAuthority> route_authority() const { return singletons().get<RouteAuthority>(); }
+  const std::string& value_key_payload() const { return singletons().get<HiddenValuesKey>()->value_key_payload(); }
+  const auto& access_tokens() const { return singletons().get<AccessTokens>()->access_tokens(); }
+  const auto& problems() const { return singletons().get<ProblemList>()->problems(); }  // that have not ended
+  const Erasures& erasures() const { return *singletons().get<Erasures>(); }
 
   // For any kind that has a table (aggregates.h). Other kinds have no objects here.
   Object object(Aggregate kind, std::string_view id) const;  // empty if there is none

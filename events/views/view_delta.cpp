@@ -109,7 +109,7 @@ class Assembly {
   }
 
   void take(const StateDelta& delta) {
-    if (!tables_.cluster && delta.has_cluster()) tables_.cluster = std::make_shared<Cluster>(delta.cluster());
+    if (!tables_.cluster && delta.has_cluster()) tables_.split_cluster(delta.cluster());
     each_table(tables_, [&](const AggregateRow& row, auto& table) { take_states(delta, row, table); });
     for (const ServiceImages& images : delta.service_images())
       if (tables_.services().contains(images.service_id())) tables_.images.restore(images);
@@ -189,7 +189,8 @@ std::string View::changes_of(const ChangedIds& changed) const {
   std::string states;
   const ViewTables& tables = *state_;
   write_head_fields(tables, out);
-  if (tables.cluster && !changed.of(Aggregate::cluster).empty()) *out.mutable_cluster() = *tables.cluster;
+  if (tables.cluster && !changed.of(Aggregate::cluster).empty())
+    *out.mutable_cluster() = tables.singletons.join(*tables.cluster);
   each_table(tables,
              [&](const AggregateRow& row, const auto& table) { write_changed(row, table, changed, out, states); });
   for (const std::string& id : changed.of(Aggregate::service))
@@ -206,7 +207,7 @@ std::string View::whole_state() const {
   const ViewTables& tables = *state_;
   write_head_fields(tables, out);
   out.set_whole(true);
-  if (tables.cluster) *out.mutable_cluster() = *tables.cluster;
+  if (tables.cluster) *out.mutable_cluster() = tables.singletons.join(*tables.cluster);
   each_table(tables, [&](const AggregateRow& row, const auto& table) {
     const int field = field_of_kind(out, row)->number();
     for (const auto& state : table.all()) append_field(field, *state, states);

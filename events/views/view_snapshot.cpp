@@ -19,7 +19,7 @@ constexpr std::size_t kTaskHeadMax = 1 + 5;  // tag and length
 void read_head(const Snapshot& snapshot, ViewTables& tables) {
   read_head_fields(snapshot, tables);
   for (const ServiceImages& images : snapshot.service_images()) tables.images.restore(images);
-  if (snapshot.has_cluster()) tables.cluster = std::make_shared<Cluster>(snapshot.cluster());
+  if (snapshot.has_cluster()) tables.split_cluster(snapshot.cluster());
 }
 
 void read_aggregates(const Snapshot& snapshot, ViewTables& tables) {
@@ -60,7 +60,7 @@ FrozenView View::frozen() const {
   Snapshot out;
   ViewTables& tables = *state_;
   write_head_fields(tables, out);
-  if (tables.cluster) *out.mutable_cluster() = *tables.cluster;
+  if (tables.cluster) *out.mutable_cluster() = tables.singletons.join(*tables.cluster);
   for (const NodePtr& node : tables.nodes().all()) *out.add_nodes() = *node;
   move_user_changes_aside(out);
   std::vector<FrozenView::Shared> shared;

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -46,6 +47,7 @@ struct ViewTables {
   std::string record_digest;
 
   std::shared_ptr<Cluster> cluster;
+  Singletons singletons;
   std::array<KindTable, kAggregateCount> kinds;  // by Aggregate
   TaskTable tasks;
   SpecTable specs;
@@ -56,11 +58,8 @@ struct ViewTables {
   // Of the log itself, not covered by the digest.
   std::vector<RaftPeer> managers;
   std::uint32_t log_level = 0;
-  Erasures erasures;
   std::vector<TimeSetBack> set_back;
-  std::vector<AccessToken> access_tokens;  // by name; likewise not covered
-  std::vector<Problem> problems;           // likewise
-  ImageTable images;                       // likewise
+  ImageTable images;
 
   KindTable& of(Aggregate kind) { return kinds.at(static_cast<std::size_t>(kind)); }
   const KindTable& of(Aggregate kind) const { return kinds.at(static_cast<std::size_t>(kind)); }
@@ -72,6 +71,7 @@ struct ViewTables {
   AggregateTable<Node>& nodes() { return std::get<AggregateTable<Node>>(of(Aggregate::node).states); }
   const AggregateTable<Service>& services() const { return table<Service>(Aggregate::service); }
 
+  void split_cluster(Cluster joined) { cluster = std::make_shared<Cluster>(singletons.split(std::move(joined))); }
   void index_names();  // after the tables were filled from a snapshot or from deltas
   DigestSum settle();  // brings all sums up to date and adds them
   void remove_task(TaskTable::Number task);

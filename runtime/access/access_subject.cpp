@@ -36,8 +36,7 @@ void add_labels_of_spec(const google::protobuf::Message& body, LabelMap& into) {
 // Of the services that own the plain volume that a command names.
 template <class CommandBody>
 void add_labels_of_owners(const CommandBody& body, const View& view, std::vector<LabelMap>& into) {
-  if (!view.cluster()) return;
-  for (const VolumeHome& home : view.cluster()->volumes())
+  for (const VolumeHome& home : view.storage()->volumes())
     if (home.volume() == body.volume() && (body.service().empty() || home.service() == body.service()))
       add_labels_of(view.service_named(home.service()), into.emplace_back());
 }
@@ -146,8 +145,7 @@ std::string_view action_on_kept_versions(const Command& command) {
 
 std::vector<LabelMap> labels_of_kept_versions(const Command& command, const View& view) {
   std::vector<LabelMap> all;
-  if (!view.cluster()) return all;
-  for (const KeptContent* version : kept_contents::concerned_by(*view.cluster(), command))
+  for (const KeptContent* version : kept_contents::concerned_by(*view.kept_contents(), command))
     add_labels(version->labels(), all.emplace_back());
   // This manager may not have folded the removal yet.
   if (const FilePtr file = view.secret_named(command.restore_secret().spec().name()))
@@ -165,9 +163,8 @@ std::vector<LabelMap> labels_for_rules(const Command& command, const View& view)
   if (const AggregateRow& row = row_of(aggregate_of(command)); row.has_table()) {
     const google::protobuf::Message& body =
         Command::GetReflection()->GetMessage(command, Command::descriptor()->FindFieldByNumber(command.body_case()));
-    if (const auto* id = body.GetDescriptor()->FindFieldByName(std::string{row.name} + "_id"))
-      if (const Object object = view.object(row.kind, body.GetReflection()->GetString(body, id)))
-        add_labels(object.labels(), all.emplace_back());
+    if (const Object object = view.object(row.kind, object_id_in(command).value_or("")))
+      add_labels(object.labels(), all.emplace_back());
     if (!command.update_service().rollback()) {
       add_labels_of_spec(body, all.emplace_back());
     } else if (const ServicePtr service = view.service(command.update_service().service_id())) {

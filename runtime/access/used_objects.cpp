@@ -88,8 +88,7 @@ std::vector<AccessObject> volume_in_cluster(const std::string& name, const View&
   for (const ServicePtr& each : view.services())
     for (const Mount& mount : each->spec().task().container().mounts())
       if (!mount.volume_labels().empty() && is_mount_of(mount, each->spec(), name)) add(mount.volume_labels());
-  if (!view.cluster()) return all;
-  for (const VolumeHome& home : view.cluster()->volumes())
+  for (const VolumeHome& home : view.storage()->volumes())
     if (const ServicePtr owner = home.volume() == name ? view.service_named(home.service()) : nullptr)
       add(owner->spec().labels());
   return all;

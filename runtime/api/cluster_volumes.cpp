@@ -19,6 +19,7 @@ VolumeSurvey survey_volumes(Gateway& gateway, WallTime now) {
   survey.now = now;
   gateway.read([&](const View& view) {
     survey.cluster = view.cluster();
+    survey.backup = view.storage()->backup();
     for (const Object& object : view.objects(Aggregate::volume)) survey.volumes.push_back(object.as<ClusterVolume>());
   });
   if (survey.volumes.empty()) return survey;

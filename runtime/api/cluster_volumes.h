@@ -18,13 +18,14 @@ ClusterVolumePtr find_cluster_volume(const View& view, const std::string& typed)
 
 struct VolumeSurvey {
   ClusterPtr cluster;
+  BackupState backup;
   std::vector<ClusterVolumePtr> volumes;  // by name
   VolumeStatusList status;
   bool has_status = false;  // the leader has answered
   WallTime now{};           // the leader's time, if it has answered
 
   ShownVolume shown(const ClusterVolume& state) const {
-    return {&state, find_volume_status(status, state.id()), cluster.get(), now};
+    return {&state, find_volume_status(status, state.id()), cluster.get(), now, &backup};
   }
 };
 

@@ -115,10 +115,12 @@ bool is_reader(const Request& request) {
 bool hides_values(Gateway* gateway) { return gateway == nullptr || is_hiding(current_cluster(*gateway)); }
 
 std::optional<std::string> value_key(Gateway& gateway) {
-  const ClusterPtr cluster = current_cluster(gateway);
+  const auto [cluster, digest] = read(gateway, [](const View& view) {
+    return std::pair{view.cluster(), view.value_key_payload()};
+  });
   if (!is_hiding(cluster)) return std::nullopt;
-  if (!cluster || cluster->value_key_payload().empty()) return std::string{};
-  Result<std::string> key = gateway.payload(cluster->value_key_payload());
+  if (digest.empty()) return std::string{};
+  Result<std::string> key = gateway.payload(digest);
   return key ? *std::move(key) : std::string{};
 }
 

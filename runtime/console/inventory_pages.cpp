@@ -81,6 +81,7 @@ Json volume_row_json(const ClusterVolume& state, const VolumeStatus& status) {
 
 struct Inventory {
   ClusterPtr cluster;
+  StoragePtr storage;
   WallTime time;
   std::vector<ServicePtr> services;
   std::vector<Object> objects;
@@ -89,7 +90,7 @@ struct Inventory {
 Result<Inventory> read_inventory(const PageRequest& page, Aggregate kind) {
   Inventory found;
   const Result<void> read = page.read([&](const View& view) {
-    found = {view.cluster(), view.time(), view.services(), view.objects(kind)};
+    found = {view.joined_cluster(), view.storage(), view.time(), view.services(), view.objects(kind)};
   });
   if (!read) return read.refusal();
   if (!found.cluster) found.cluster = std::make_shared<const Cluster>();
@@ -145,7 +146,7 @@ Result<Json> volumes_page(const PageRequest& page) {
   if (!page.at && !found->objects.empty())
     live = leaders_part(page, query_volume_status(page.gateway), "the copies", out);
   const ValueKey key = page.value_key();
-  const VolumeUses uses = volume_uses(found->services, found->objects, *found->cluster);
+  const VolumeUses uses = volume_uses(found->services, found->objects, *found->storage);
   const auto& statuses = live.volumes();
   for (const Object& each : found->objects) {
     const auto status = std::ranges::find(statuses, each.id(), &VolumeStatus::volume_id);

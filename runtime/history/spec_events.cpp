@@ -24,6 +24,7 @@ Object evolved_with(Evolve<State> evolve, const Object& object, const Record& re
 }
 
 Object evolved_object(const Object& object, const Record& record, const Event& event) {
+  if (row_of(owner_of(event)).is_singleton()) return object;
   const auto of_cluster = [&](std::monostate) { return evolved_with<Cluster>(cluster::evolve, object, record, event); };
   const auto of_table = [&]<class State>(Evolve<State> evolve) { return evolved_with(evolve, object, record, event); };
   return std::visit(overloaded{of_cluster, of_table}, row_of(aggregate_of(event)).evolve);

@@ -22,7 +22,7 @@ std::string certificate_metrics_text(const std::vector<Object>& certificates, co
   }
   if (settings::is_on(cluster.spec(), settings::kAcmeDirectory))
     out.add("skein_acme_account_problem", "Whether the account at the authority has an error", "",
-            authority_error(cluster).empty() ? 0 : 1);
+            account_in(cluster).problem().text().empty() ? 0 : 1);
   return out.text();
 }
 

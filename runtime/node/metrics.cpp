@@ -39,7 +39,7 @@ Numbers count(const View& view) {
   for (const AggregateRow& row : aggregate_rows())
     if (row.is_named()) numbers.objects[row.kind] = view.count(row.kind);
   numbers.index = view.index().value();
-  numbers.cluster = view.cluster();
+  numbers.cluster = view.joined_cluster();
   numbers.certificates = view.objects(Aggregate::certificate);
   return numbers;
 }

@@ -20,9 +20,9 @@ void add_volume_gauges(const ShownVolume& shown, GaugeFamilies& out) {
   if (!last.id().empty())
     out.add("skein_volume_backup_age_seconds", "Age of the data in the volume's last backup", name,
             seconds_before(shown.now, last.data_at_ns()));
-  if (shown.cluster != nullptr && shown.cluster->backup().run() != 0)
+  if (shown.cluster != nullptr && shown.backup->run() != 0)
     out.add("skein_volume_backup_failed", "Whether the volume's last backup failed or is overdue", name,
-            backup::problem(*shown.cluster, *shown.state, shown.now).empty() ? 0 : 1);
+            backup::problem(*shown.cluster, *shown.backup, *shown.state, shown.now).empty() ? 0 : 1);
   if (shown.status == nullptr) return;
   out.add("skein_volume_problem", "Whether the volume has a problem", name, volume_problem(shown).empty() ? 0 : 1);
   out.add("skein_volume_missing_copies", "Wanted copies that have no data or are unreachable", name,
@@ -36,14 +36,14 @@ void add_volume_gauges(const ShownVolume& shown, GaugeFamilies& out) {
               copy_age_ns(copy, shown.now) / kSecondNs);
 }
 
-void add_backup_gauges(const Cluster& cluster, WallTime now, GaugeFamilies& out) {
+void add_backup_gauges(const Cluster& cluster, const BackupState& runs, WallTime now, GaugeFamilies& out) {
   if (!settings::is_on(cluster.spec(), settings::kBackupSecret)) return;
-  out.add("skein_backup_failed", "Whether the last backup failed", "", cluster.backup().failure().empty() ? 0 : 1);
+  out.add("skein_backup_failed", "Whether the last backup failed", "", runs.failure().empty() ? 0 : 1);
   out.add("skein_backup_problem", "Whether the last backup failed or is overdue", "",
-          backup::problems(cluster, now).empty() ? 0 : 1);
-  if (cluster.backup().succeeded_at_ns() != 0)
+          backup::problems(cluster, runs, now).empty() ? 0 : 1);
+  if (runs.succeeded_at_ns() != 0)
     out.add("skein_backup_age_seconds", "Time since the last successful backup began", "",
-            seconds_before(now, cluster.backup().succeeded_at_ns()));
+            seconds_before(now, runs.succeeded_at_ns()));
 }
 
 }  // namespace
@@ -51,7 +51,7 @@ void add_backup_gauges(const Cluster& cluster, WallTime now, GaugeFamilies& out)
 std::string volume_metrics_text(const VolumeSurvey& survey) {
   GaugeFamilies out;
   for (const ClusterVolumePtr& each : survey.volumes) add_volume_gauges(survey.shown(*each), out);
-  if (survey.cluster) add_backup_gauges(*survey.cluster, survey.now, out);
+  if (survey.cluster) add_backup_gauges(*survey.cluster, survey.backup, survey.now, out);
   return out.text();
 }
 

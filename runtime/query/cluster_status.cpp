@@ -55,7 +55,7 @@ Problem lack_of_leader(const View& view, const std::vector<ManagerSeen>& manager
 }  // namespace
 
 ClusterStatus logged_status(const View& view) {
-  ClusterStatus status{view.problems(), {}, view.index(), view.time()};
+  ClusterStatus status{{view.problems().begin(), view.problems().end()}, {}, view.index(), view.time()};
   problems::sort_for_people(status.problems);
   return status;
 }
@@ -72,7 +72,7 @@ ClusterStatus read_status(Gateway& gateway) {
       status.problems = {live->problems().begin(), live->problems().end()};
       return;
     }
-    status.problems = view.problems();
+    status.problems = {view.problems().begin(), view.problems().end()};
     status.note = "the other problems are those that the log had at record " + std::to_string(view.index().value());
     status.problems.push_back(lack_of_leader(view, managers, own_id));
   });

@@ -4,6 +4,7 @@
 
 #include "events/domain/certificate_errors.h"
 #include "events/domain/restart_delay.h"
+#include "events/domain/stored_fields.h"
 
 namespace skein {
 
@@ -29,7 +30,9 @@ std::string network_driver(const Network& network) {
   return network.spec().driver().empty() ? "overlay" : network.spec().driver();
 }
 
-std::string authority_error(const Cluster& cluster) { return cluster.http_authority().account().problem().text(); }
+AcmeAccount account_in(const Cluster& cluster) {
+  return singleton_in<RouteAuthority>(cluster).http_authority().account();
+}
 
 const char* certificate_source_name(const SiteCertificate& state) {
   if (!state.has_facts()) return "";
@@ -40,7 +43,7 @@ const char* certificate_source_name(const SiteCertificate& state) {
 CertificateHealth health_of_certificate(const SiteCertificate& state, const Cluster& cluster, WallTime now) {
   if (state.services().empty()) return {"unused", {}, {}};
   const bool awaits = certificate::awaits_authority(state, cluster, now);
-  CertificateHealth health{"valid", certificate::error_of(state, cluster, now), state.warning()};
+  CertificateHealth health{"valid", certificate::error_of(state, cluster, account_in(cluster), now), state.warning()};
   if (health.error == health.warning) health.warning.clear();
   if (state.has_order() || (awaits && state.warning().empty())) health.state = "ordering";
   if (!health.error.empty()) health.state = "error";

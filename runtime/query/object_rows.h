@@ -23,8 +23,9 @@ struct CertificateHealth {
   const std::string& message() const { return error.empty() ? warning : error; }
 };
 
+// Each `cluster` is a joined one: of an answer, or from View::joined_cluster().
+AcmeAccount account_in(const Cluster& cluster);
 CertificateHealth health_of_certificate(const SiteCertificate& state, const Cluster& cluster, WallTime now);
-std::string authority_error(const Cluster& cluster);                // of the account; empty: there is none
 const char* certificate_source_name(const SiteCertificate& state);  // "cluster", "secret", "authority"; "": none
 
 }  // namespace skein

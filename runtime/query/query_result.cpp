@@ -135,14 +135,6 @@ void see_services(const View& view, QueryResult& result, const control::Question
   for (auto& [id, network] : networks) result.networks.push_back(std::move(network));
 }
 
-// Every answer has the cluster, and there may be thousands of volumes.
-ClusterPtr without_volumes(const ClusterPtr& cluster) {
-  if (!cluster || cluster->volumes().empty()) return cluster;
-  auto copy = std::make_shared<Cluster>(*cluster);
-  copy->clear_volumes();
-  return copy;
-}
-
 }  // namespace
 
 control::Question with_self(control::Question question, const std::string& node_id) {
@@ -157,7 +149,7 @@ QueryResult select(const View& view, const control::Question& question) {
   QueryResult result;
   result.index = view.index();
   result.time = view.time();
-  result.cluster = question.kind() == control::CLUSTER ? view.cluster() : without_volumes(view.cluster());
+  result.cluster = view.joined_cluster(question.kind() == control::CLUSTER);
   const Typed& typed = question.typed();
   switch (question.kind()) {
     case control::NODES:

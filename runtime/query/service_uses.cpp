@@ -46,11 +46,11 @@ std::vector<ServiceUse> uses_of(const Service& service) {
 }
 
 VolumeUses volume_uses(const std::vector<ServicePtr>& services, const std::vector<Object>& cluster_volumes,
-                       const Cluster& cluster) {
+                       const Storage& storage) {
   VolumeUses uses;
   for (const Object& volume : cluster_volumes) uses.of_cluster_volumes.try_emplace(volume.name());
   std::map<std::string_view, std::vector<const VolumeHome*>> homes;  // by service
-  for (const VolumeHome& home : cluster.volumes()) homes[home.service()].push_back(&home);
+  for (const VolumeHome& home : storage.volumes()) homes[home.service()].push_back(&home);
   for (const ServicePtr& each : services)
     for (const Mount& mount : each->spec().task().container().mounts()) {
       const bool is_named =

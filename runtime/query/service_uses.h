@@ -27,6 +27,6 @@ struct VolumeUses {
   std::vector<NodeVolumeUse> of_node_volumes;
 };
 VolumeUses volume_uses(const std::vector<ServicePtr>& services, const std::vector<Object>& cluster_volumes,
-                       const Cluster& cluster);
+                       const Storage& storage);
 
 }  // namespace skein

@@ -105,7 +105,7 @@ TEST_F(SecretVersionsTest, WithoutTheSettingsAllIsAsInSwarm) {
   run(replacement("shop_pw", "one", false));
   run(removal("shop_pw"));
   EXPECT_FALSE(is_stored(first));
-  EXPECT_TRUE(cluster()->kept().empty());
+  node.read([](const View& view) { EXPECT_EQ(view.kept_contents()->kept_size(), 0); });
 }
 
 TEST_F(SecretVersionsTest, ARemovedSecretExpiresAlsoUnderANewLeader) {
@@ -118,7 +118,7 @@ TEST_F(SecretVersionsTest, ARemovedSecretExpiresAlsoUnderANewLeader) {
   EXPECT_TRUE(is_stored(first));
   pass(7);
   EXPECT_FALSE(is_stored(first));
-  EXPECT_TRUE(cluster()->kept().empty());
+  node.read([](const View& view) { EXPECT_EQ(view.kept_contents()->kept_size(), 0); });
   EXPECT_EQ(cluster()->revision(), revision);
 }
 
@@ -202,7 +202,7 @@ TEST_F(SecretVersionsTest, APurgeDropsAVersionWhoseContentIsCurrentWithoutAWarni
   run(removal("shop_pw"));
   run(restoration("shop_pw", first));
   EXPECT_TRUE(node.done(purge("shop_pw")).warnings().empty());
-  EXPECT_TRUE(cluster()->kept().empty());
+  node.read([](const View& view) { EXPECT_EQ(view.kept_contents()->kept_size(), 0); });
   EXPECT_TRUE(is_stored(first));
 }
 
@@ -279,8 +279,8 @@ TEST_F(SecretVersionsTest, AStepOfTheClockDoesNotShortenTheTime) {
   step.set_at_ns(state.at_ns() + 365LL * 86'400 * 1'000'000'000);
   step.add_events()->mutable_clock_stepped()->set_from_ns(state.at_ns());
   view.apply(step);
-  ASSERT_EQ(view.cluster()->kept_size(), 1);
-  EXPECT_TRUE(kept_contents::expiry(*view.cluster(), step.at_ns(), {}).expired.empty());
+  ASSERT_EQ(view.kept_contents()->kept_size(), 1);
+  EXPECT_TRUE(kept_contents::expiry(*view.kept_contents(), *view.cluster(), step.at_ns(), {}).expired.empty());
 }
 
 TEST(KeptContentsTest, ANewManagerGetsThemWithTheSnapshotAndDestroysThemWithTheOthers) {
@@ -309,11 +309,11 @@ TEST(KeptContentsTest, ANewManagerGetsThemWithTheSnapshotAndDestroysThemWithTheO
 }
 
 TEST_F(SecretVersionsTest, TheOldestVersionsExpireBeyondTheLimits) {
-  Cluster state = *cluster();
-  const auto expired_of = [&state](std::size_t versions, std::uint64_t size) {
+  KeptContents state;
+  const auto expired_of = [&](std::size_t versions, std::uint64_t size) {
     state.clear_kept();
     for (std::size_t i = 0; i < versions; ++i) state.add_kept()->set_payload_size(size);
-    return kept_contents::expiry(state, 0, {}).expired;
+    return kept_contents::expiry(state, *cluster(), 0, {}).expired;
   };
   EXPECT_TRUE(expired_of(kept_contents::kVersionsMax, 1).empty());
   for (const auto& [versions, size] : {std::pair{kept_contents::kVersionsMax + 1, 1UL}, {65, 1024 * 1024}}) {

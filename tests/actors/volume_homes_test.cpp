@@ -163,7 +163,23 @@ TEST_F(VolumeHomesTest, AReaderFollowsTheVolumeWithoutOwningIt) {
   mount().set_read_only(true);
   start();
   EXPECT_EQ(running("backup"), (std::multimap<std::uint64_t, std::string>{{1, first}}));
-  read([](const View& view) { EXPECT_EQ(view.cluster()->volumes_size(), 1); });
+  read([](const View& view) { EXPECT_EQ(view.storage()->volumes_size(), 1); });
+}
+
+TEST_F(VolumeHomesTest, AHomeLeavesTheClusterAloneAndUpdatesNameTheJoinedRevision) {
+  ClusterPtr before;
+  read([&](const View& view) { before = view.cluster(); });
+  start();
+  Command command;
+  read([&](const View& view) {
+    EXPECT_EQ(view.cluster(), before);
+    EXPECT_GT(view.storage()->revision(), before->revision());
+    command.mutable_update_cluster()->set_expected_revision(view.joined_cluster()->revision() + 1);
+  });
+  command.mutable_update_cluster()->mutable_spec()->set_task_history_limit(3);
+  EXPECT_EQ(static_cast<Errc>(give(command).code()), Errc::out_of_sequence);
+  command.mutable_update_cluster()->set_expected_revision(command.update_cluster().expected_revision() - 1);
+  EXPECT_EQ(give(command).code(), 0U);
 }
 
 TEST_F(VolumeHomesTest, ServicesThatWaitedForOneVolumeGoOnTogether) {
@@ -224,7 +240,7 @@ TEST(VolumesThatNobodyOwnsTest, MoveAsInSwarm) {
     s.set_availability(s.running().begin()->second, NodeSpec::DRAIN);
     s.pass(3s);
     EXPECT_EQ(s.ran_on[1].size(), 2U) << kind;
-    s.read([](const View& view) { EXPECT_EQ(view.cluster()->volumes_size(), 0); });
+    s.read([](const View& view) { EXPECT_EQ(view.storage()->volumes_size(), 0); });
   }
 }
 

@@ -131,7 +131,7 @@ class VolumeSwarm {
   VolumeHome home() {
     VolumeHome found;
     read([&](const View& view) {
-      if (const VolumeHome* logged = volume_homes::find(*view.cluster(), {"data", "db"})) found = *logged;
+      if (const VolumeHome* logged = volume_homes::find(*view.storage(), {"data", "db"})) found = *logged;
     });
     return found;
   }

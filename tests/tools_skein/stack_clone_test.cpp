@@ -9,6 +9,7 @@
 
 #include "events/domain/spec/service_spec.h"
 #include "events/domain/spec/skein_labels.h"
+#include "events/domain/stored_fields.h"
 
 namespace skein::cli {
 namespace {
@@ -110,10 +111,12 @@ TEST_F(StackCloneTest, LeavesOutWhatReachesTheOutside) {
 TEST_F(StackCloneTest, PinsTheOldContentOfASecretIfItIsKept) {
   now.mutable_secrets(0)->mutable_spec()->set_payload("second");
   EXPECT_EQ(cloned().services.at(0).task().container().secrets(0).content(), "second");
-  KeptContent& kept = *now.mutable_cluster()->add_kept();
+  KeptContents all;
+  KeptContent& kept = *all.add_kept();
   kept.set_file_id("s1");
   kept.set_payload("first");
   kept.set_number(1);
+  copy_fields(*KeptContents::descriptor(), all, *now.mutable_cluster());
   EXPECT_EQ(cloned().services.at(0).task().container().secrets(0).content(), "first");
   now.clear_secrets();
   EXPECT_EQ(refusal(), "secret shop_key was removed; create it again first");

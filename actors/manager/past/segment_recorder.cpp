@@ -121,7 +121,7 @@ void SegmentRecorder::note_record(const Record& record, const View& view) {
 
 void SegmentRecorder::note_change(const FoldedChange& folded, const View& view) {
   const Change& change = folded.change;
-  if (change.kind != Aggregate::log) changed_.note(change.kind, change.id);
+  changed_.note(change.kind, change.id);
   if (const auto* task = std::get_if<TaskPtr>(&change.state)) {
     add_service_of(**task, folded.spec, view);
     add_node_of(**task, view);

@@ -35,12 +35,13 @@ void mask_values(ServiceSpec& spec) {
 
 }  // namespace
 
-std::string state_for_archive(const View& state, const Cluster& now, const EventLog& log) {
+std::string state_for_archive(const View& state, const Cluster& now, const std::string& key_payload,
+                              const EventLog& log) {
   Snapshot snapshot = state.to_snapshot();
   clear_commands_and_digest(snapshot);
   if (settings::is_on(now.spec(), settings::kValuesHide) ||
       settings::is_on(snapshot.cluster().spec(), settings::kValuesHide)) {
-    const Result<Payload> stored = now.value_key_payload().empty() ? Payload{} : log.payload(now.value_key_payload());
+    const Result<Payload> stored = key_payload.empty() ? Payload{} : log.payload(key_payload);
     const std::string key = stored ? stored->data() : std::string{};
     hide_values(snapshot, key);
   }

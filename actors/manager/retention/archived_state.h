@@ -10,7 +10,8 @@ namespace skein {
 
 // A serialised Snapshot. Values are hidden if the setting values.hide is on in `state` or in `now`, with the key that
 // `log` has, so they look as in the archived records.
-std::string state_for_archive(const View& state, const Cluster& now, const EventLog& log);
+std::string state_for_archive(const View& state, const Cluster& now, const std::string& key_payload,
+                              const EventLog& log);
 
 // Equal for states that differ only in the values that can be hidden or erased, and in their commands.
 std::string digest_without_values(Snapshot state);

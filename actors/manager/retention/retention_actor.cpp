@@ -107,6 +107,7 @@ void look_at_log(RetentionSelf self) {
   const RetentionArgs& args = state.args;
   RetentionFacts facts{state.folded.cluster, state.folded.set_back, args.signal->index(),
                        time_for_ages(state), state.moved_to,        may_propose_drop(self)};
+  facts.value_key_payload = state.folded.value_key_payload;
   if (!facts.decides && is_at_decided_beginning(*args.parts, facts)) {
     note_retention_trouble(self, {});
     return rest_until_due(self);
@@ -139,9 +140,7 @@ void propose_drop(RetentionSelf self, const Cluster& planned_with, const Records
                                                                                       const DecideContext&) {
     return log_retention::decide(now, proposal, settings);
   };
-  self->send(args.leadership,
-             AskAggregate{planned_with.id(), Ask<Cluster>{decide, own_origin("retention", args.parts->node_id, 0), {}},
-                          Aggregate::cluster});
+  self->send(args.leadership, ask_cluster({decide, own_origin("retention", args.parts->node_id, 0), {}}));
 }
 
 // Records are not dropped by a preparation that has used another archive than the one that is set.

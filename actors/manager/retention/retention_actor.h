@@ -33,6 +33,7 @@ namespace skein {
 struct ClusterFolded {
   ClusterPtr cluster;
   std::vector<TimeSetBack> set_back;
+  std::string value_key_payload;
 };
 struct LogActorKnown {
   LogActor log;

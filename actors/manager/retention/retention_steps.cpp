@@ -46,10 +46,10 @@ Result<DropPlan> plan_for(const RetentionParts& parts, const RetentionFacts& fac
 // Archives the spans of the log one after the other, if there is an archive, and collects their roots.
 class SpanArchiver {
  public:
-  SpanArchiver(const RetentionParts& parts, const Cluster& cluster, const BeginningPtr& beginning)
+  SpanArchiver(const RetentionParts& parts, const RetentionFacts& facts, const BeginningPtr& beginning)
       : parts_{parts},
-        cluster_{cluster},
-        place_{log_retention::settings_of(cluster).archive, cluster.id(), parts.node_id},
+        facts_{facts},
+        place_{log_retention::settings_of(*facts.cluster).archive, facts.cluster->id(), parts.node_id},
         beginning_{beginning ? beginning->index() : 0},
         roots_{beginning ? span_roots(beginning->dropped_tree()) : Digests{}} {}
 
@@ -95,22 +95,23 @@ class SpanArchiver {
     if (!due || index == 0 || index < beginning_) return std::string{};
     const Result<View> state = parts_.past->view_at(LogIndex{index});
     if (!state) return state.refusal();
-    return state_for_archive(*state, cluster_, *parts_.log);
+    return state_for_archive(*state, *facts_.cluster, facts_.value_key_payload, *parts_.log);
   }
 
   const RetentionParts& parts_;
-  const Cluster& cluster_;
+  const RetentionFacts& facts_;
   const LogArchiveLocation place_;
   const std::uint64_t beginning_;
   Digests roots_;  // of the spans, from the first one on
 };
 
 // A manager that is behind by several decisions follows them in steps of the usual size.
-Result<RetentionStep> prepare_move(const RetentionParts& parts, const Cluster& cluster, const BeginningPtr& beginning) {
+Result<RetentionStep> prepare_move(const RetentionParts& parts, const RetentionFacts& facts,
+                                   const BeginningPtr& beginning) {
   const std::uint64_t from = beginning ? beginning->index() : 0;
-  const std::uint64_t to =
-      std::max(from, std::min(cluster.dropped().last_index(), from + parts.rules.spans_at_once * parts.rules.span));
-  if (SpanArchiver archiver{parts, cluster, beginning}; archiver.archives())
+  const std::uint64_t to = std::max(
+      from, std::min(facts.cluster->dropped().last_index(), from + parts.rules.spans_at_once * parts.rules.span));
+  if (SpanArchiver archiver{parts, facts, beginning}; archiver.archives())
     if (Result<void> archived = archiver.run_upto(to); !archived) return archived.refusal();
   RetentionStep step{StepKind::move, LogIndex{to}};
   if (parts.signed_sizes && to > from) step.head_sizes = parts.signed_sizes();
@@ -118,12 +119,12 @@ Result<RetentionStep> prepare_move(const RetentionParts& parts, const Cluster& c
   return step;
 }
 
-Result<RetentionStep> follow_decision(const RetentionParts& parts, const Cluster& cluster) {
+Result<RetentionStep> follow_decision(const RetentionParts& parts, const RetentionFacts& facts) {
   const std::uint64_t base = parts.log->base().index.value();
-  const bool lacks_records = base > cluster.dropped().last_index();
+  const bool lacks_records = base > facts.cluster->dropped().last_index();
   if (lacks_records && base % parts.rules.span != 0) return RetentionStep{StepKind::wait};
   const Result<BeginningPtr> beginning = beginning_of(*parts.log);
-  if (beginning) return prepare_move(parts, cluster, *beginning);
+  if (beginning) return prepare_move(parts, facts, *beginning);
   const bool damaged = beginning.refusal().code != Errc::unavailable;
   return RetentionStep{.kind = lacks_records ? StepKind::wait : StepKind::fetch,
                        .damage = damaged ? beginning.refusal().text : std::string{}};
@@ -136,7 +137,7 @@ Result<RetentionStep> prepare_proposal(const RetentionParts& parts, const Retent
   if (plan->last == cluster.dropped().last_index()) return RetentionStep{};
   const Result<BeginningPtr> beginning = beginning_of(*parts.log);
   if (!beginning) return RetentionStep{.kind = StepKind::fetch, .damage = beginning.refusal().text};
-  SpanArchiver archiver{parts, cluster, *beginning};
+  SpanArchiver archiver{parts, facts, *beginning};
   if (Result<void> archived = archiver.run_upto(plan->last); !archived) return archived.refusal();
   const Result<LogPosition> last = position_in(*parts.log, LogIndex{plan->last});
   if (!last) return last.refusal();
@@ -205,7 +206,7 @@ bool is_at_decided_beginning(const RetentionParts& parts, const RetentionFacts& 
 }
 
 Result<RetentionStep> prepare_retention(const RetentionParts& parts, const RetentionFacts& facts) {
-  if (!is_at_decided_beginning(parts, facts)) return follow_decision(parts, *facts.cluster);
+  if (!is_at_decided_beginning(parts, facts)) return follow_decision(parts, facts);
   if (!facts.decides) return RetentionStep{};
   if (parts.log->base().index.value() != facts.cluster->dropped().last_index()) return RetentionStep{StepKind::wait};
   return prepare_proposal(parts, facts);

@@ -31,6 +31,7 @@ struct RetentionFacts {
   WallTime now = {};
   LogIndex moved_to = {};  // by the last call of move_beginning() that has succeeded in this process
   bool decides = false;    // this manager may propose to drop more
+  std::string value_key_payload = {};
 };
 
 struct RetentionStep {

@@ -27,8 +27,8 @@ void Certifier::follow(const Change& change) {
   if (const auto* state = std::get_if<SiteCertificatePtr>(&change.state); state && now_.ns == 0)  // of the seed
     ordered_.insert((*state)->ordered_ns().begin(), (*state)->ordered_ns().end());
   facts_.follow(change);
-  settings_stale_ |=
-      change.kind == Aggregate::cluster || change.kind == Aggregate::secret || change.kind == Aggregate::config;
+  settings_stale_ |= change.kind == Aggregate::cluster || change.kind == Aggregate::route_authority ||
+                     change.kind == Aggregate::secret || change.kind == Aggregate::config;
 }
 
 void Certifier::follow_settings() {
@@ -41,7 +41,7 @@ void Certifier::follow_settings() {
     account_answer_.reset();
   }
   settings_ = std::move(settings);
-  const HttpAuthority& authority = facts_.cluster().http_authority();
+  const HttpAuthority& authority = facts_.authority();
   if (!settings_.directory.empty() || authority.account().has_problem()) due_.insert("");
   std::string seen = settings_.digest + authority.root_key_payload() + authority.account().url();
   if (seen == authority_seen_) return;
@@ -217,12 +217,12 @@ bool Certifier::needs_own(const SiteCertificate& state, const WantedHost& wanted
   if (facts.source() == CertificateFacts::SECRET) return wanted.secret_name.empty() && (has_expired || !has_authority);
   if (facts.source() == CertificateFacts::AUTHORITY) return has_expired || is_asked_for;
   return is_asked_for || state.renew_ns() <= now_.ns || facts.not_before_ns() > now_.ns ||
-         facts.content() != facts_.cluster().http_authority().root_key_payload();
+         facts.content() != facts_.authority().root_key_payload();
 }
 
 Result<void> Certifier::load_root() {
   if (root_) return {};
-  const HttpAuthority& authority = facts_.cluster().http_authority();
+  const HttpAuthority& authority = facts_.authority();
   if (authority.root_not_after_ns() > now_.ns + kRouteRootMargin_ns) {
     const Result<Payload> key = parts_.read(authority.root_key_payload());
     if (!key) return key.refusal();

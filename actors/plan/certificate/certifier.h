@@ -1,7 +1,7 @@
 // Certifier: decides which certificate is in force for each host of a route, and orders those of the authority.
 //
 // In force is the certificate from the secret that a route names; else the authority's; until that arrives, one that
-// the cluster's own root signs. It is the only writer of certificates and of Cluster.http_authority.
+// the cluster's own root signs. It is the only writer of certificates and of RouteAuthority.
 // The owner gives it changes, answers and the time, and carries out what step() returns. After a step with events, the
 // next one waits until the record is folded and followed, or refused (undo()). It keeps nothing that a new leader
 // needs. Design: docs/dev/design/certificates.md. Pure, given its ports; one owner.

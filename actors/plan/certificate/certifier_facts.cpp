@@ -21,6 +21,7 @@ Ptr found_or_null(const std::map<std::string, Ptr>& all, const std::string& key)
 
 void CertifierFacts::follow(const Change& change) {
   if (change.kind == Aggregate::cluster) cluster_ = std::get<ClusterPtr>(change.state);
+  if (change.kind == Aggregate::route_authority) authority_ = std::get<StatePtr<RouteAuthority>>(change.state);
   if (change.kind == Aggregate::node && change.removed) nodes_.erase(change.id);
   if (change.kind == Aggregate::node && !change.removed) nodes_[change.id] = std::get<NodePtr>(change.state);
   if (change.kind == Aggregate::service) follow_service(std::get<ServicePtr>(change.state), change.removed);

@@ -30,6 +30,7 @@ class CertifierFacts {
   std::set<std::string> take_changed_hosts();
 
   const Cluster& cluster() const { return *cluster_; }  // without an id until it is founded
+  const HttpAuthority& authority() const { return authority_->http_authority(); }
   WantedHost wanted(const std::string& host) const;
   SiteCertificatePtr certificate(const std::string& host) const;  // null: none; likewise below
   SiteCertificatePtr certificate_with_id(const std::string& id) const;
@@ -55,6 +56,7 @@ class CertifierFacts {
   void follow_certificate(const SiteCertificatePtr& certificate, bool removed);
 
   ClusterPtr cluster_ = std::make_shared<const Cluster>();
+  StatePtr<RouteAuthority> authority_ = std::make_shared<const RouteAuthority>();
   std::map<std::string, NodePtr> nodes_;                    // by id
   std::map<std::string, FilePtr> secrets_, configs_;        // by name
   std::map<std::string, SiteCertificatePtr> certificates_;  // by host

@@ -49,12 +49,12 @@ std::string Certifier::why_not_ordered(const std::string& host) const {
 // ---- the account ---------------------------------------------------------------------------------------------------
 
 bool Certifier::has_account() const {
-  const AcmeAccount& account = facts_.cluster().http_authority().account();
+  const AcmeAccount& account = facts_.authority().account();
   return account.directory() == settings_.directory && !account.url().empty();
 }
 
 void Certifier::look_at_account() {
-  const HttpAuthority& authority = facts_.cluster().http_authority();
+  const HttpAuthority& authority = facts_.authority();
   const AcmeAccount& account = authority.account();
   const bool is_urged = std::exchange(account_urged_, false) && !account.problem().imposed();
   if (settings_.directory.empty() || parts_.is_restored || (has_account() && account.email() == settings_.email)) {
@@ -81,7 +81,7 @@ void Certifier::look_at_account() {
 
 // The key is in the log, and the authority knows an account by its key, so this may be repeated.
 void Certifier::register_account() {
-  Result<AcmeLogin> login = acme_login(settings_, facts_.cluster().http_authority(), parts_.read);
+  Result<AcmeLogin> login = acme_login(settings_, facts_.authority(), parts_.read);
   if (!login) return log_account({}, {}, OrderFailure{login.refusal().text, true});
   if (!has_account()) {
     login->account_url.clear();
@@ -94,7 +94,7 @@ void Certifier::register_account() {
 // An account whose email address cannot be changed stays in use.
 void Certifier::log_account(const std::string& url, const std::string& orders_url,
                             const std::optional<OrderFailure>& failure) {
-  const AcmeAccount& before = facts_.cluster().http_authority().account();
+  const AcmeAccount& before = facts_.authority().account();
   AcmeAccount& account = *add_event(facts_.cluster().id()).mutable_acme_account_changed()->mutable_account();
   if (failure && !failure->account_gone && has_account()) account = before;
   account.set_directory(settings_.directory);
@@ -112,8 +112,7 @@ void Certifier::log_account(const std::string& url, const std::string& orders_ur
 // Returns the warning to show.
 std::string Certifier::look_at_order(const SiteCertificate& state) {
   const std::string& host = state.spec().name();
-  const bool is_ours =
-      has_account() && state.order().account_url() == facts_.cluster().http_authority().account().url();
+  const bool is_ours = has_account() && state.order().account_url() == facts_.authority().account().url();
   if (!has_account() || (state.has_order() && !is_ours)) {
     end_order(state);
     return {};
@@ -155,7 +154,7 @@ void Certifier::start_attempt(const SiteCertificate& state) {
   const std::string twin = host.starts_with("*.") ? without_wildcard(host) : "*." + host;
   if (running_.contains(twin)) return wake_at(host, now_.ns + kSecondNs);
   waiting_.erase(turn);
-  const HttpAuthority& authority = facts_.cluster().http_authority();
+  const HttpAuthority& authority = facts_.authority();
   Result<AcmeLogin> login = acme_login(settings_, authority, parts_.read);
   if (!login) return log_failure(state, {login.refusal().text});
   const bool replaces = renews && state.facts().origin() == settings_.directory;
@@ -195,7 +194,7 @@ bool Certifier::log_progress(const SiteCertificate& state, OrderAttempt& attempt
     if (!key) return false;
     CertificateOrder& order = *add_event(state.id()).mutable_certificate_order_begun()->mutable_order();
     order.set_directory(settings_.directory);
-    order.set_account_url(facts_.cluster().http_authority().account().url());
+    order.set_account_url(facts_.authority().account().url());
     order.set_key_payload(detach_into(step_.decision, *key, parts_.rng));
     order.set_begun_ns(now_.ns);
     ordered_.insert(now_.ns);
@@ -270,7 +269,7 @@ void Certifier::look_at_window(const SiteCertificate& state) {
   }
   if (window.ask_ns <= now_.ns) {
     window.ask_ns = now_.ns + kWindowPause_ns;
-    if (Result<AcmeLogin> login = acme_login(settings_, facts_.cluster().http_authority(), parts_.read)) {
+    if (Result<AcmeLogin> login = acme_login(settings_, facts_.authority(), parts_.read)) {
       window.ticket = call(host, {.kind = AcmeCall::Kind::read_window,
                                   .login = std::make_shared<const AcmeLogin>(std::move(*login)),
                                   .renewal_id = facts.renewal_id()});

@@ -21,11 +21,11 @@ bool is_on_its_node(const Task& task) { return task.status().state() >= TASK_ASS
 
 }  // namespace
 
-void VolumeHomes::set_cluster(ClusterPtr cluster) {
-  cluster_ = std::move(cluster);
-  std::erase_if(adopted_, [this](const Key& key) { return volume_homes::find(*cluster_, key) == nullptr; });
+void VolumeHomes::set_storage(StoragePtr storage) {
+  storage_ = std::move(storage);
+  std::erase_if(adopted_, [this](const Key& key) { return volume_homes::find(*storage_, key) == nullptr; });
   std::erase_if(unlogged_, [this](const auto& entry) {
-    const VolumeHome* logged = volume_homes::find(*cluster_, entry.first);
+    const VolumeHome* logged = volume_homes::find(*storage_, entry.first);
     return logged != nullptr && logged->index() > entry.second.index();
   });
 }
@@ -81,7 +81,7 @@ void VolumeHomes::driver_has(const std::string& volume, bool exists, bool is_ope
   if (!exists) return void(of_driver_.erase(volume));
   of_driver_.insert(volume);
   if (!is_open) return;
-  for (const VolumeHome* home : volume_homes::of_volume(*cluster_, volume)) adopted_.insert({volume, home->service()});
+  for (const VolumeHome* home : volume_homes::of_volume(*storage_, volume)) adopted_.insert({volume, home->service()});
 }
 
 const std::set<std::string>& VolumeHomes::nodes_mounting(const std::string& volume) const {
@@ -94,7 +94,7 @@ bool VolumeHomes::waits() const { return settings::is_on(cluster_->spec(), setti
 
 const VolumeHome* VolumeHomes::find(const Key& key) const {
   const auto unlogged = unlogged_.find(key);
-  return unlogged != unlogged_.end() ? &unlogged->second : volume_homes::find(*cluster_, key);
+  return unlogged != unlogged_.end() ? &unlogged->second : volume_homes::find(*storage_, key);
 }
 
 bool VolumeHomes::owns(const User& user) const {
@@ -129,7 +129,7 @@ void VolumeHomes::see(const Key& key, const Task& task) {
   if (known != nullptr && (known->node_id() == task.node_id() || known->index() >= task.revision())) return;
   const Node* node = find_node_(task.node_id());
   if (node == nullptr) return;
-  const VolumeHome* logged = volume_homes::find(*cluster_, key);
+  const VolumeHome* logged = volume_homes::find(*storage_, key);
   if (logged != nullptr && logged->node_id() == node->id()) return void(unlogged_.erase(key));
   note_home(key, *node, task.revision());
 }
@@ -146,7 +146,7 @@ void VolumeHomes::note_home(const Key& key, const Node& node, std::uint64_t inde
 // Workers are not trusted, so they cannot fill the list and displace other homes.
 void VolumeHomes::recover(const Key& key, const std::string& node_id) {
   const Node* node = find_node_(node_id);
-  const bool has_room = cluster_->volumes_size() + std::ssize(unlogged_) < volume_homes::kHomesMax;
+  const bool has_room = storage_->volumes_size() + std::ssize(unlogged_) < volume_homes::kHomesMax;
   const auto is_name = [](const std::string& name) { return !name.empty() && name.size() <= volume_homes::kNameMax; };
   if (node != nullptr && has_room && is_name(key.volume) && is_name(key.service) && find(key) == nullptr &&
       !of_driver_.contains(key.volume))
@@ -170,7 +170,7 @@ const VolumeHome* VolumeHomes::shared_home(const Key& key, bool may_have_own,
   std::vector<const VolumeHome*> homes;
   for (auto at = unlogged_.lower_bound({key.volume, {}}); at != unlogged_.end() && at->first.volume == key.volume; ++at)
     homes.push_back(&at->second);
-  for (const VolumeHome* logged : volume_homes::of_volume(*cluster_, key.volume))
+  for (const VolumeHome* logged : volume_homes::of_volume(*storage_, key.volume))
     homes.push_back(find({key.volume, logged->service()}));
   std::ranges::stable_sort(homes, std::greater{}, &VolumeHome::index);
   const VolumeHome* own = find(key);
@@ -232,7 +232,7 @@ VolumeHomes::Changes VolumeHomes::changes() const {
   for (auto at = unlogged_.begin(); at != unlogged_.end() && changes.seen.size() < kHomesPerRecord; ++at) {
     const auto& [key, home] = *at;
     changes.seen.push_back(home);
-    const VolumeHome* before = volume_homes::find(*cluster_, key);
+    const VolumeHome* before = volume_homes::find(*storage_, key);
     const std::set<std::string>& sharing = nodes_mounting(key.volume);
     if (before != nullptr && sharing.contains(before->node_id()) && sharing.contains(home.node_id()))
       changes.forget.insert(key);  // no data is left behind
@@ -244,12 +244,12 @@ VolumeHomes::Changes VolumeHomes::changes() const {
 // At the limit, the oldest homes that no task uses are forgotten.
 void VolumeHomes::make_room(Changes& changes) const {
   const auto is_new = [&](const VolumeHome& home) {
-    return volume_homes::find(*cluster_, {home.volume(), home.service()}) == nullptr;
+    return volume_homes::find(*storage_, {home.volume(), home.service()}) == nullptr;
   };
-  const auto surplus = std::ranges::count_if(changes.seen, is_new) + cluster_->volumes_size() - volume_homes::kHomesMax;
+  const auto surplus = std::ranges::count_if(changes.seen, is_new) + storage_->volumes_size() - volume_homes::kHomesMax;
   if (surplus <= 0) return;
   std::vector<std::pair<std::uint64_t, Key>> unused;
-  for (const VolumeHome& home : cluster_->volumes())
+  for (const VolumeHome& home : storage_->volumes())
     if (Key key{home.volume(), home.service()}; !users_.contains(key))
       unused.emplace_back(home.index(), std::move(key));
   std::ranges::sort(unused);

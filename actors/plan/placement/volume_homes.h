@@ -28,7 +28,8 @@ class VolumeHomes {
   explicit VolumeHomes(FindNode find_node) : find_node_{std::move(find_node)} {}
 
   // In any order, but a service before its tasks. A new leader passes all tasks with `seeding`, then calls seeded().
-  void set_cluster(ClusterPtr cluster);
+  void set_cluster(ClusterPtr cluster) { cluster_ = std::move(cluster); }
+  void set_storage(StoragePtr storage);
   bool set_service(const ServicePtr& service, bool removed);  // false: it does not concern volumes
   void set_task(const TaskPtr& task, const SpecPtr& spec, bool removed, bool seeding = false);
   void seeded();
@@ -85,6 +86,7 @@ class VolumeHomes {
 
   FindNode find_node_;
   ClusterPtr cluster_ = std::make_shared<const Cluster>();
+  StoragePtr storage_ = std::make_shared<const Storage>();
   IdMap<ServicePtr> services_;               // by id
   std::map<std::string, ServicePtr> named_;  // the same, by name
   std::set<std::string> node_ids_;

@@ -77,14 +77,16 @@ void add_volume_problems(const View& view, const VolumeStatusList& statuses, Wal
                                                                       : "it cannot be used, or lacks copies",
                                               status.problem()),
                                   status.needs_failover()));
+  const BackupState& runs = view.storage()->backup();
   std::string of_cluster;
-  for (const std::string& text : backup::problems(cluster, now)) of_cluster += (of_cluster.empty() ? "" : "; ") + text;
+  for (const std::string& text : backup::problems(cluster, runs, now))
+    of_cluster += (of_cluster.empty() ? "" : "; ") + text;
   if (!of_cluster.empty())
     found.push_back(new_problem("backup", {"cluster", cluster.id(), "cluster"}, "its backup is missing", of_cluster));
   // A failure of the whole run is one problem, not one for each volume.
-  if (!of_cluster.empty() && reasons::of(cluster.backup()) != BackupState::PARTS_MISSING) return;
+  if (!of_cluster.empty() && reasons::of(runs) != BackupState::PARTS_MISSING) return;
   for (const Object& object : view.objects(Aggregate::volume))
-    if (const std::string why = backup::problem(cluster, *object.as<ClusterVolume>(), now); !why.empty())
+    if (const std::string why = backup::problem(cluster, runs, *object.as<ClusterVolume>(), now); !why.empty())
       found.push_back(
           new_problem("volume-backup", {"volume", object.id(), object.name()}, "its backup is missing", why));
 }
@@ -106,16 +108,17 @@ void add_route_problems(const View& view, const RouteStatus& status, FoundProble
 
 void add_certificate_problems(const View& view, WallTime now, FoundProblems& found) {
   const Cluster& cluster = *view.cluster();
+  const AcmeAccount& account = view.route_authority()->http_authority().account();
   for (const Object& object : view.objects(Aggregate::certificate)) {
     const SiteCertificate& state = *object.as<SiteCertificate>();
-    const std::string why = state.services().empty() ? "" : certificate::error_of(state, cluster, now);
+    const std::string why = state.services().empty() ? "" : certificate::error_of(state, cluster, account, now);
     if (why.empty()) continue;
     const bool has_expired = state.has_facts() && state.facts().not_after_ns() <= now.ns;
     found.push_back(as_critical(new_problem("certificate", {"certificate", object.id(), object.name()},
                                             has_expired ? "it has expired" : "it is not renewed", why),
                                 has_expired));
   }
-  const std::string& of_account = cluster.http_authority().account().problem().text();
+  const std::string& of_account = account.problem().text();
   if (!of_account.empty() && settings::is_on(cluster.spec(), settings::kAcmeDirectory))
     found.push_back(new_problem("acme-account", {"cluster", cluster.id(), "cluster"},
                                 "its account at the certificate authority does not work", of_account));

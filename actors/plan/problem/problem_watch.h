@@ -36,7 +36,8 @@ std::int64_t pause_after_reading_ns(const std::vector<MarkedService>& read);
 
 class ProblemWatch {
  public:
-  ProblemWatch(const std::vector<Problem>& logged, std::int64_t now_ns) : book_{logged, now_ns} {}
+  ProblemWatch(const ProblemList& logged, std::int64_t now_ns)
+      : book_{{logged.problems().begin(), logged.problems().end()}, now_ns} {}
 
   void follow(const Change& change, std::int64_t now_ns);
   void follow(const Event& event, std::int64_t now_ns);

@@ -40,10 +40,7 @@ bool is_as_planned(const Ptr& object, const RevertStep& step) {
 class RevertTrial {
  public:
   explicit RevertTrial(RevertState state)
-      : state_{std::move(state)},
-        cluster_{*state_.cluster},
-        users_{users_of_objects(state_)},
-        ingress_{state_.ingress()} {
+      : state_{std::move(state)}, kept_{*state_.kept}, users_{users_of_objects(state_)}, ingress_{state_.ingress()} {
     for (const auto& [name, service] : state_.services) {
       ports_.hold(service->id(), name, service->endpoint());
       places_.hold(service->id(), {&service->spec()});
@@ -68,7 +65,7 @@ class RevertTrial {
   Result<void> restore_volume(const RevertStep& step) const;
 
   RevertState state_;
-  Cluster cluster_;
+  KeptContents kept_;
   std::map<ObjectName, std::set<std::string>> users_;
   NetworkPtr ingress_;
   PortTable ports_;
@@ -94,8 +91,8 @@ Result<void> RevertTrial::check_references(const ServiceSpec& spec) const {
   file_versions::each_reference(spec, [&](const FileReference& reference, bool secret) {
     const ObjectName object{secret ? Aggregate::secret : Aggregate::config, reference.name()};
     const FilePtr file = object_named(state_.files(object.first), object.second);
-    if (!file || refused_.contains(object) || file_versions::can_pin(cluster_, *file, reference.content())) return;
-    const bool is_kept = !kept_contents::named(cluster_, secret, object.second, reference.content()).empty();
+    if (!file || refused_.contains(object) || file_versions::can_pin(kept_, *file, reference.content())) return;
+    const bool is_kept = !kept_contents::named(kept_, secret, object.second, reference.content()).empty();
     const std::string why = is_kept
                                 ? "is a new one with the same name, and the content of that moment is kept for the "
                                   "removed one; remove the new one and revert again, or add --current-secrets to use it"
@@ -161,8 +158,8 @@ Result<void> RevertTrial::create_network(const RevertStep& step) {
     return cannot("no node's kernel can encrypt overlay networks");
   network::NetworkFacts facts;
   facts.ingress_id = ingress_ ? ingress_->id() : std::string{};
-  facts.default_pool.assign(cluster_.default_addr_pool().begin(), cluster_.default_addr_pool().end());
-  facts.subnet_size = cluster_.subnet_size();
+  facts.default_pool.assign(state_.cluster->default_addr_pool().begin(), state_.cluster->default_addr_pool().end());
+  facts.subnet_size = state_.cluster->subnet_size();
   for (const auto& [name, other] : state_.networks) {
     if (other->vni() != 0) facts.used_vnis.push_back(other->vni());
     for (const IpamConfig& ipam : other->ipam()) facts.used_subnets.push_back(ipam.subnet());
@@ -198,18 +195,19 @@ Result<Decision> RevertTrial::decide_file(const RevertStep& step, const File& fi
   const Command& command = step.command();
   const bool secret = aggregate_of(command) == Aggregate::secret;
   const file::Kind& kind = secret ? secret::kind() : config::kind();
-  if (command.has_remove_secret() || command.has_remove_config()) return file::decide_remove(kind, file, {}, cluster_);
+  if (command.has_remove_secret() || command.has_remove_config())
+    return file::decide_remove(kind, file, {}, *state_.cluster, kept_);
   if (command.has_relabel_secret() || command.has_relabel_config()) {
     const FileSpec& spec = secret ? command.relabel_secret().spec() : command.relabel_config().spec();
     return file::decide_relabel(kind, file, {file.revision(), spec, nullptr}, {});
   }
   const FileSpec& spec = secret ? command.restore_secret().spec() : command.restore_config().spec();
   const std::string& content = secret ? command.restore_secret().content() : command.restore_config().content();
-  if (content != file.spec().payload() && kept_contents::named(cluster_, secret, step.name(), content).empty())
+  if (content != file.spec().payload() && kept_contents::named(kept_, secret, step.name(), content).empty())
     return cannot(fmt::format("its content of that moment was destroyed {}; {}", kWhyDestroyed,
                               file.revision() != 0 ? "--current-secrets keeps the present one"
                                                    : "create it again, and revert with --current-secrets"));
-  return file::decide_restore(kind, file, spec, content, cluster_);
+  return file::decide_restore(kind, file, spec, content, kept_);
 }
 
 Result<void> RevertTrial::change_file(const RevertStep& step) {
@@ -224,7 +222,7 @@ Result<void> RevertTrial::change_file(const RevertStep& step) {
   if (!decision) return decision.refusal();
   const RecordHead head{state_.index + ++records_, state_.at_ns};
   for (const Event& event : decision->events) {
-    if (kept_contents::is_about_kept(event)) kept_contents::evolve(cluster_, event, head);
+    if (owner_of(event) == Aggregate::kept_contents) kept_contents::evolve(kept_, event, head);
     if (aggregate_of(event) == kind) (kind == Aggregate::secret ? secret::evolve : config::evolve)(*file, event, head);
   }
   state_.files(kind)[step.name()] = file;

@@ -83,10 +83,10 @@ void RevertPlanner::find_older_contents(const Service& past) {
     if (!then || !selected_.contains(object)) return;
     const std::string content = content_for(object, then->spec().payload());
     if (content == reference.content() ||
-        (present && file_versions::can_pin(*now_.cluster, *present, reference.content())))
+        (present && file_versions::can_pin(*now_.kept, *present, reference.content())))
       return;
-    const auto older = kept_contents::named(*now_.cluster, secret, object.second, reference.content());
-    const auto restored = kept_contents::named(*now_.cluster, secret, object.second, content);
+    const auto older = kept_contents::named(*now_.kept, secret, object.second, reference.content());
+    const auto restored = kept_contents::named(*now_.kept, secret, object.second, content);
     const auto of_one_file = [](const KeptContent* a, const KeptContent* b) { return a->file_id() == b->file_id(); };
     const bool is_restored = !present || restored_.contains(object);
     if (older.empty() || (is_restored && std::ranges::find_first_of(older, restored, of_one_file) != older.end()))

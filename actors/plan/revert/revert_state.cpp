@@ -65,6 +65,7 @@ RevertState revert_state_of(const View& view) {
   state.index = view.index().value();
   state.at_ns = view.time().ns;
   state.cluster = view.cluster() ? view.cluster() : std::make_shared<const Cluster>();
+  state.kept = view.kept_contents();
   state.services = indexed_by_name(view.services());
   state.networks = indexed_by_name(view.networks());
   state.secrets = indexed_by_name(view.secrets());

@@ -44,7 +44,8 @@ struct RevertState {
 
   std::uint64_t index = 0;
   std::int64_t at_ns = 0;
-  ClusterPtr cluster;  // never null
+  ClusterPtr cluster;           // never null
+  StatePtr<KeptContents> kept;  // likewise
   ByName<ServicePtr> services;
   ByName<NetworkPtr> networks;
   ByName<FilePtr> secrets;

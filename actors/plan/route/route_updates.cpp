@@ -53,7 +53,7 @@ void RouteUpdates::set_cluster(const Cluster& cluster) {
   if (const auto trusted = route::parse_addresses(settings::value_of(cluster.spec(), settings::kHttpTrustedProxies)))
     settings.mutable_trusted_proxies()->Assign(trusted->begin(), trusted->end());
   settings.set_proxy_protocol(settings::is_on(cluster.spec(), settings::kHttpProxyProtocol));
-  settings.set_account_thumbprint(cluster.http_authority().account_thumbprint());
+  settings.set_account_thumbprint(settings_.account_thumbprint());
   settings.set_network_id(settings_.network_id());
   has_new_settings_ |= !same(settings, settings_);
   settings_ = std::move(settings);
@@ -71,6 +71,10 @@ void RouteUpdates::set_object(const Object& object, bool removed) {
   if (const NetworkPtr network = object.as<Network>(); network && network->spec().ingress()) {
     settings_.set_network_id(removed ? "" : network->id());
     has_new_settings_ = true;
+  }
+  if (const auto authority = object.as<RouteAuthority>()) {
+    has_new_settings_ |= settings_.account_thumbprint() != authority->http_authority().account_thumbprint();
+    settings_.set_account_thumbprint(authority->http_authority().account_thumbprint());
   }
   const FilePtr file = object.as<File>();
   const auto certificate = object.as<SiteCertificate>();

@@ -51,10 +51,10 @@ void WaitCauses::room_freed(const std::string& node_id, const SpecPtr& spec, std
   if (spec && !waits_.empty()) openings_[node_id].push_back({++changes_, index, {}, {}, spec});
 }
 
-void WaitCauses::cluster_changed(const Cluster& cluster) {
+void WaitCauses::storage_changed(const Storage& storage) {
   if (waits_.empty()) return;
-  for (const VolumeHome& home : cluster.volumes())
-    if (home.index() == cluster.revision()) moved_.push_back({++changes_, home});
+  for (const VolumeHome& home : storage.volumes())
+    if (home.index() == storage.revision()) moved_.push_back({++changes_, home});
 }
 
 DecisionCause WaitCauses::of(const WaitingTask& waiting, const std::string& node_id) const {

@@ -22,7 +22,7 @@ class WaitCauses {
 
   void node_changed(const NodePtr& before, const NodePtr& after);  // nullptr: it does not exist
   void room_freed(const std::string& node_id, const SpecPtr& spec, std::uint64_t index);
-  void cluster_changed(const Cluster& cluster);
+  void storage_changed(const Storage& storage);
 
   DecisionCause of(const WaitingTask& waiting, const std::string& node_id) const;
 

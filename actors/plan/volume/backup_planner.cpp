@@ -60,7 +60,7 @@ class BackupPlanner::Pass {
   Pass(BackupPlanner& planner, const BackupInput& input) : run_{planner.run_}, in_{input} {}
 
   BackupPlan make() {
-    if (const std::uint64_t index = in_.cluster.backup().run(); index != run_.index) {
+    if (const std::uint64_t index = in_.storage.backup().run(); index != run_.index) {
       const bool is_scheduled = run_.next_is_due;
       run_ = Run{};
       run_.index = index;
@@ -68,7 +68,7 @@ class BackupPlanner::Pass {
       run_.root = in_.cluster.root_ca_cert_pem();
     }
     open_repository();
-    if (backup::is_running(in_.cluster)) {
+    if (backup::is_running(in_.storage.backup())) {
       continue_run();
     } else {
       begin_when_due();
@@ -119,7 +119,7 @@ class BackupPlanner::Pass {
     order.set_kind(kind);
     order.set_keep_ns(keep_ns);
     order.set_has_existed(kind == BackupOrder::BEGIN &&
-                          in_.cluster.backup().opened_with() == address_mark(*repository()));
+                          in_.storage.backup().opened_with() == address_mark(*repository()));
     for (const std::string& line : environment()) order.add_environment(line);
     if (kind == BackupOrder::CLUSTER) {
       order.set_secret_mark(secret_mark());
@@ -135,13 +135,13 @@ class BackupPlanner::Pass {
     for (const BackupVolume& each : in_.volumes)
       if (const std::string& id = each.state->opening().source().backup(); !id.empty() && !each.state->removing())
         order.add_needed(id);
-    for (const VolumeHome& home : in_.cluster.volumes())
+    for (const VolumeHome& home : in_.storage.volumes())
       if (home.has_restore()) order.add_needed(home.restore().backup());
   }
 
   bool is_restoring() const {
     const auto is_fetched = [](const VolumeHome& home) { return !home.restore().node_id().empty(); };
-    return std::ranges::any_of(in_.cluster.volumes(), is_fetched) ||
+    return std::ranges::any_of(in_.storage.volumes(), is_fetched) ||
            std::ranges::any_of(in_.volumes, [](const BackupVolume& each) {
              return !each.state->opening().source().backup().empty() && !each.state->owner().empty();
            });
@@ -156,13 +156,13 @@ class BackupPlanner::Pass {
   }
 
   void begin_when_due() {
-    const BackupState& last = in_.cluster.backup();
+    const BackupState& last = in_.storage.backup();
     const std::int64_t every = settings::duration_ns(in_.cluster.spec(), settings::kBackupEvery);
     // Times in the log may be ahead of the clock. That delays a run by one period at most.
     run_.ended_at_ns = run_.ended_at_ns == 0 ? in_.now.ns : std::min(run_.ended_at_ns, in_.now.ns);
     run_.next_is_due = false;
     if (every == 0) return;
-    auto begun = backup::begin(in_.cluster);
+    auto begun = backup::begin(in_.cluster, last);
     if (!begun) return;
     const std::int64_t due_ns = last.failure().empty() || run_.has_only_omissions
                                     ? std::min(last.begun_at_ns(), run_.ended_at_ns) + every
@@ -173,11 +173,11 @@ class BackupPlanner::Pass {
     const bool has_new_root = run_.root != in_.cluster.root_ca_cert_pem();
     if (last.run() != 0 && !has_lost_secret && !has_new_root && !has_come(due_ns)) return;
     run_.next_is_due = true;
-    out_.cluster_events = std::move(begun->events);
+    out_.storage_events = std::move(begun->events);
   }
 
   void end_run(std::string failure, BackupState::Reason reason = BackupState::NO_REASON) {
-    out_.cluster_events = backup::end(in_.cluster, run_.index, std::move(failure), run_.opened_with, reason).events;
+    out_.storage_events = backup::end(in_.storage, run_.index, std::move(failure), run_.opened_with, reason).events;
   }
 
   void continue_run() {
@@ -282,7 +282,7 @@ class BackupPlanner::Pass {
     order.set_kind(BackupOrder::PLAIN);
     order.set_volume_id(std::to_string(fnv1a(home.service() + "/" + home.volume())));  // the same after a move
     order.set_volume(home.volume());
-    order.set_home_index(volume_homes::index_on_node(in_.cluster, home.volume(), home.node_id()));
+    order.set_home_index(volume_homes::index_on_node(in_.storage, home.volume(), home.node_id()));
     order.set_may_be_absent(!each.is_mounted);
     order.set_at_ns(run_.ordered_at_ns.try_emplace(key, in_.now.ns).first->second);
     for (const std::string& line : environment()) order.add_environment(line);
@@ -307,7 +307,7 @@ class BackupPlanner::Pass {
 
   VolumeBackup& end_plain(const VolumeHome& home) {
     PlainBackupEnded& ended =
-        *out_.cluster_events.emplace_back(event_for(in_.cluster.id())).mutable_plain_backup_ended();
+        *out_.storage_events.emplace_back(event_for(in_.cluster.id())).mutable_plain_backup_ended();
     ended.set_volume(home.volume());
     ended.set_node_id(home.node_id());
     ended.mutable_backup()->set_run(run_.index);
@@ -408,7 +408,7 @@ class BackupPlanner::Pass {
   bool drop_leftovers(const ClusterVolume& state) {
     if (out_.volume_events.contains(state.id())) return true;
     if (state.removing()) return false;
-    const bool may_be_in_use = backup::is_running(in_.cluster) && state.backup().run() != run_.index;
+    const bool may_be_in_use = backup::is_running(in_.storage.backup()) && state.backup().run() != run_.index;
     std::vector<std::uint64_t> numbers;
     for (const VolumeSnapshot& snapshot : state.snapshots())
       if (snapshot.kind() == VolumeSnapshot::BACKUP && !(may_be_in_use && snapshot.index() > run_.index))

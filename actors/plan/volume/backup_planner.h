@@ -32,6 +32,7 @@ struct BackupPlainVolume {
 
 struct BackupInput {
   const Cluster& cluster;
+  const Storage& storage;
   std::vector<BackupVolume> volumes;
   std::string leader_node;
   Result<Payload> secret;                       // refused: why it cannot be read
@@ -42,7 +43,7 @@ struct BackupInput {
 };
 
 struct BackupPlan {
-  std::vector<Event> cluster_events;
+  std::vector<Event> storage_events;
   std::map<std::string, std::vector<Event>> volume_events;  // by id; one record each, decided on the given revision
   std::multimap<std::string, BackupOrder> orders;           // by node; all that stand
   std::vector<std::string> repository;                      // restic's environment, while a volume is restored

@@ -24,12 +24,12 @@ std::uint64_t digest_of_place(const VolumePlace& place) {
 
 }  // namespace
 
-void VolumePlacePublisher::on_cluster() {
-  const ClusterPtr before = std::exchange(cluster_, facts_.cluster);
+void VolumePlacePublisher::on_storage() {
+  const StoragePtr before = std::exchange(storage_, facts_.storage);
   const auto key_of = [](const VolumeHome& home) { return std::tie(home.volume(), home.service()); };
   auto old = before->volumes().begin();
   const auto end = before->volumes().end();
-  for (const VolumeHome& home : cluster_->volumes()) {
+  for (const VolumeHome& home : storage_->volumes()) {
     for (; old != end && key_of(*old) < key_of(home); ++old) changed_.insert({old->volume(), old->service()});
     const bool is_known = old != end && key_of(*old) == key_of(home);
     if (!is_known || old->index() != home.index()) changed_.insert({home.volume(), home.service()});
@@ -49,7 +49,7 @@ void VolumePlacePublisher::on_service(const ServicePtr& service, bool removed) {
   } else {
     return;
   }
-  for (const VolumeHome& home : cluster_->volumes())
+  for (const VolumeHome& home : storage_->volumes())
     if (home.service() == name) changed_.insert({home.volume(), name});
 }
 
@@ -77,7 +77,7 @@ std::optional<VolumePlace> VolumePlacePublisher::place_of(const Key& key) const 
     place.set_hostname(volume->owner_hostname());
     return place;
   }
-  const VolumeHome* home = volume_homes::find(*cluster_, key);
+  const VolumeHome* home = volume_homes::find(*storage_, key);
   if (home == nullptr || home->node_id().empty()) return std::nullopt;
   if (const auto service = services_.find(key.service); service != services_.end()) {
     if (service::has_on_each_node(service->second->spec(), key.volume)) return std::nullopt;
@@ -137,16 +137,16 @@ bool VolumePlacePublisher::is_in_use(const std::string& volume, const std::strin
 // Not if the volume may have begun anew: it was created after the copy, or data of it was left behind.
 bool VolumePlacePublisher::expires(const OldVolumeCopy& copy) const {
   const std::optional<old_copies::Origin> origin = old_copies::origin_of(copy.name());
-  if (!origin || !origin->was_copied || !volume_homes::of_volume(*cluster_, copy.name()).empty()) return false;
+  if (!origin || !origin->was_copied || !volume_homes::of_volume(*storage_, copy.name()).empty()) return false;
   const std::string& name = origin->volume;
   if (const ClusterVolume* volume = facts_.volume(name))
     return volume->created_at_ns() <= copy.used_at_ns() && !volume->has_opening() && is_in_use(name, volume->owner());
-  const std::vector<const VolumeHome*> homes = volume_homes::of_volume(*cluster_, name);
+  const std::vector<const VolumeHome*> homes = volume_homes::of_volume(*storage_, name);
   const auto has_data = [&](const VolumeHome* home) {
     return home->left_on().empty() && is_in_use(name, home->node_id());
   };
   return !homes.empty() && std::ranges::all_of(homes, has_data) && facts_.plain.nodes_mounting(name).empty() &&
-         local_moves::find(*cluster_, name) == nullptr;
+         local_moves::find(*storage_, name) == nullptr;
 }
 
 std::vector<OldVolumeCopy> VolumePlacePublisher::old_copies() const {

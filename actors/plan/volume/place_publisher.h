@@ -19,7 +19,7 @@ class VolumePlacePublisher {
   explicit VolumePlacePublisher(const VolumeFacts& facts) : facts_{facts} {}
 
   // Each after the planner was told.
-  void on_cluster();
+  void on_storage();
   void on_service(const ServicePtr& service, bool removed);
   void on_volume(const std::string& name) { changed_.insert({name, {}}); }
   void on_holdings(const std::string& node_id, const VolumeHoldings& holdings);
@@ -44,7 +44,7 @@ class VolumePlacePublisher {
   bool is_in_use(const std::string& volume, const std::string& node_id) const;
 
   const VolumeFacts& facts_;
-  ClusterPtr cluster_ = std::make_shared<const Cluster>();
+  StoragePtr storage_ = std::make_shared<const Storage>();
   std::map<std::string, ServicePtr> services_;  // by name; those with mounts
   std::set<Key> changed_;
   std::map<Key, VolumePlace> places_;

@@ -34,7 +34,7 @@ std::string why_home_is_omitted(const VolumeFacts& facts, const VolumeHome& home
 // The node on which a volume is, or is being restored; empty: it has none that works.
 std::string present_node_of(const VolumeFacts& facts, const std::string& volume, const std::string& service) {
   const ClusterVolume* of_driver = facts.volume(volume);
-  const VolumeHome* home = volume_homes::find(*facts.cluster, {volume, service});
+  const VolumeHome* home = volume_homes::find(*facts.storage, {volume, service});
   std::string node_id;
   if (home != nullptr) node_id = home->has_restore() ? home->restore().node_id() : home->node_id();
   if (of_driver != nullptr) node_id = of_driver->owner();
@@ -47,7 +47,7 @@ bool can_take_restore(const VolumeFacts& facts, const Homes& homes, const std::s
   const auto is_in_the_way = [&](const VolumeHome* other) {
     return !std::ranges::contains(homes, other) && other->restore().node_id() == node_id;
   };
-  if (std::ranges::any_of(volume_homes::of_volume(*facts.cluster, name), is_in_the_way)) return false;
+  if (std::ranges::any_of(volume_homes::of_volume(*facts.storage, name), is_in_the_way)) return false;
   if (node_id != homes.front()->node_id()) return obstacle_for_volume(facts, name, true, node_id).empty();
   return facts.is_ready(node_id) && facts.placer.node(node_id)->spec().availability() == NodeSpec::ACTIVE &&
          suits_volume(facts, name, true, *facts.placer.node(node_id));
@@ -72,7 +72,7 @@ std::string node_for_restore(const VolumeFacts& facts, const Homes& homes) {
 
 Event plain_restore_begun(const VolumeFacts& facts, const Homes& homes, PlainRestore restore,
                           const std::string& node_id) {
-  Event event = event_for(facts.cluster->id());
+  Event event = event_for(facts.storage->id());
   PlainRestoreBegun& begun = *event.mutable_plain_restore_begun();
   begun.set_volume(homes.front()->volume());
   for (const VolumeHome* home : homes) begun.add_services(home->service());
@@ -84,7 +84,7 @@ Event plain_restore_begun(const VolumeFacts& facts, const Homes& homes, PlainRes
 
 // With those of other services that share the volume on the same node.
 Result<Homes> homes_to_restore(const VolumeFacts& facts, const RestorePlainVolume& command) {
-  Homes homes = volume_homes::of_volume(*facts.cluster, command.volume());
+  Homes homes = volume_homes::of_volume(*facts.storage, command.volume());
   std::set<std::string> nodes;
   for (const VolumeHome* home : homes)
     if (command.service().empty() || command.service() == home->service()) nodes.insert(home->node_id());
@@ -132,7 +132,7 @@ class PlainRestoreStep {
     for (const std::string& node_id : std::set{homes_.front()->node_id(), restore_.node_id()})
       for (const WaitingTask* user :
            node_id.empty() ? std::vector<const WaitingTask*>{} : facts_.users_on(name_, node_id)) {
-        if (plain_backups::restore_of(*facts_.cluster, name_, user->spec->spec().name()) == nullptr) continue;
+        if (plain_backups::restore_of(*facts_.storage, name_, user->spec->spec().name()) == nullptr) continue;
         if (live(*user->task)) out_.stops.push_back({user->task, {Cause::VOLUME_STOPS, {}, restore_.index()}});
         have_ended = have_ended && node_id != restore_.node_id() && !facts_.is_ready(node_id);
       }
@@ -146,7 +146,7 @@ class PlainRestoreStep {
     const std::string node_id = out_.events.empty() ? node_for_restore(facts_, homes_) : "";
     if (node_id.empty()) return;
     out_.events.push_back(plain_restore_begun(facts_, homes_, restore_, node_id));
-    out_.cause = restore_.index();
+    out_.cause_index = restore_.index();
   }
 
   // A node that was taken for lost may return with newer data.
@@ -159,18 +159,18 @@ class PlainRestoreStep {
     };
     for (const VolumeHome* home : homes_) {
       if (home->node_id() == restore_.node_id() || facts_.placer.node(home->node_id()) == nullptr) continue;
-      describe(*out_.events.emplace_back(event_for(facts_.cluster->id())).mutable_volume_left_behind(), *home, *home);
-      describe(*out_.events.emplace_back(event_for(facts_.cluster->id())).mutable_volume_placed(), *home, restore_);
+      describe(*out_.events.emplace_back(event_for(facts_.storage->id())).mutable_volume_left_behind(), *home, *home);
+      describe(*out_.events.emplace_back(event_for(facts_.storage->id())).mutable_volume_placed(), *home, restore_);
     }
   }
 
   void end(const std::string& failure) {
     if (!out_.events.empty()) return;
-    PlainRestoreEnded& ended = *out_.events.emplace_back(event_for(facts_.cluster->id())).mutable_plain_restore_ended();
+    PlainRestoreEnded& ended = *out_.events.emplace_back(event_for(facts_.storage->id())).mutable_plain_restore_ended();
     ended.set_volume(name_);
     ended.set_index(restore_.index());
     ended.set_failure(backup::shortened(failure));
-    out_.cause = restore_.index();
+    out_.cause_index = restore_.index();
     if (failure.empty()) note_data_left_behind();
     if (failure.empty() || !restore_.is_only_copy()) return void(facts_.memory.erase(name_));
     PlainRestore again = restore_;
@@ -198,7 +198,7 @@ void add_plain_volumes(const VolumeFacts& facts, BackupInput& input) {
   for (const auto& [id, known] : facts.services) specs[known.service->spec().name()] = &known.service->spec();
   std::set<std::string> names;  // of those that are stored, or are left out already
   std::set<std::pair<std::string, std::string>> seen;
-  for (const VolumeHome& home : facts.cluster->volumes()) {
+  for (const VolumeHome& home : facts.storage->volumes()) {
     const std::string& name = home.volume();
     const auto spec = specs.find(home.service());
     if (home.has_restore()) names.insert(name);
@@ -207,7 +207,7 @@ void add_plain_volumes(const VolumeFacts& facts, BackupInput& input) {
         !seen.emplace(name, home.node_id()).second)
       continue;
     names.insert(name);
-    const VolumeMove* move = local_moves::find(*facts.cluster, name);
+    const VolumeMove* move = local_moves::find(*facts.storage, name);
     const bool is_mounted = !facts.services_of(name).empty();
     if (std::string why = why_home_is_omitted(facts, home); why.empty())
       input.plain.push_back({&home, facts.is_ready(home.node_id()),
@@ -231,7 +231,7 @@ Result<std::vector<Event>> decide_plain_restore(const VolumeFacts& facts, const 
       backup::id_to_restore(*facts.cluster, home.volume(), home.backup(),
                             command.backup().empty() ? home.restore().backup() : command.backup());
   if (!id) return id.refusal();
-  const bool is_moving = local_moves::find(*facts.cluster, home.volume()) != nullptr;
+  const bool is_moving = local_moves::find(*facts.storage, home.volume()) != nullptr;
   if (!command.owner_is_lost() && (is_moving || !home.restore().node_id().empty()))
     return Refusal{Errc::failed_precondition, "volume " + home.volume() + " is being moved or restored"};
   PlainRestore restore;
@@ -252,7 +252,7 @@ Result<std::vector<Event>> decide_plain_restore(const VolumeFacts& facts, const 
 
 VolumeDecision continue_plain_restores(VolumeFacts& facts, BackupPlan& backups, std::int64_t now_ns) {
   std::map<std::pair<std::uint64_t, std::string>, Homes> restores;
-  for (const VolumeHome& home : facts.cluster->volumes())
+  for (const VolumeHome& home : facts.storage->volumes())
     if (home.has_restore()) restores[{home.restore().index(), home.volume()}].push_back(&home);
   VolumeDecision out;
   for (const auto& [key, homes] : restores) PlainRestoreStep{facts, homes, now_ns, out}.take(backups);
@@ -260,7 +260,7 @@ VolumeDecision continue_plain_restores(VolumeFacts& facts, BackupPlan& backups, 
 }
 
 std::string why_being_restored(const VolumeFacts& facts, const std::string& volume, const std::string& service) {
-  const PlainRestore* restore = plain_backups::restore_of(*facts.cluster, volume, service);
+  const PlainRestore* restore = plain_backups::restore_of(*facts.storage, volume, service);
   if (restore == nullptr) return {};
   if (!restore->node_id().empty()) return fmt::format("volume {} is being restored on {}", volume, restore->hostname());
   const std::string& failure = facts.remembered(volume).failure;

@@ -40,8 +40,8 @@ void VolumePlanner::propose(const std::string& name, VolumeDecision decision, Vo
     facts_.memory[ended.volume()].failed_by_companion = ended.reason() == VolumeMoveFailed::COMPANION_STAYS;
   }
   const ClusterVolume* volume = facts_.volume(name);
-  plan.proposals.push_back({name, volume != nullptr ? volume->id() : facts_.cluster->id(),
-                            volume != nullptr ? volume->revision() : facts_.cluster->revision(), std::move(decision)});
+  plan.proposals.push_back({name, volume != nullptr ? volume->id() : facts_.storage->id(),
+                            volume != nullptr ? volume->revision() : facts_.storage->revision(), std::move(decision)});
 }
 
 void VolumePlanner::plan_creation(const std::string& name, VolumePlan& plan) {
@@ -86,23 +86,23 @@ void VolumePlanner::plan_volume(const std::string& name, std::int64_t now_ns, Vo
 }
 
 void VolumePlanner::plan_backups(std::int64_t now_ns, VolumePlan& plan) {
-  BackupInput input{*facts_.cluster, {}, leader_node_, secret_, {}, WallTime{now_ns}};
+  BackupInput input{*facts_.cluster, *facts_.storage, {}, leader_node_, secret_, {}, WallTime{now_ns}};
   for (const auto& [name, volume] : facts_.volumes)
     input.volumes.push_back({volume.get(), facts_.owner_report(*volume), facts_.is_ready(volume->owner())});
   for (const auto& [node_id, order] : backup_plan_.orders)  // a node answers only for its own jobs
     if (const auto node = facts_.nodes.find(node_id); node != facts_.nodes.end())
       for (const BackupReport& report : node->second.backups)
         if (report.key() == order.key()) input.reports[report.key()] = report;
-  if (backup::is_running(*facts_.cluster)) add_plain_volumes(facts_, input);
+  if (backup::is_running(facts_.storage->backup())) add_plain_volumes(facts_, input);
   const std::vector<std::string> repository = backup_plan_.repository;
   backup_plan_ = backups_.plan(input);
   if (std::exchange(facts_.repository_problem, backup_plan_.repository_problem) != backup_plan_.repository_problem)
     touch_all();
   if (repository != backup_plan_.repository)
     for (const auto& [node_id, orders] : orders_) resend_.insert(node_id);
-  const std::uint64_t run = facts_.cluster->backup().ended_at_ns() == 0 ? facts_.cluster->backup().run() : 0;
+  const std::uint64_t run = facts_.storage->backup().ended_at_ns() == 0 ? facts_.storage->backup().run() : 0;
   propose({}, continue_plain_restores(facts_, backup_plan_, now_ns), plan);
-  propose({}, {std::move(backup_plan_.cluster_events), run}, plan);
+  propose({}, {std::move(backup_plan_.storage_events), run}, plan);
   for (auto& [id, events] : backup_plan_.volume_events) propose(names_.at(id), {std::move(events), run}, plan);
 }
 
@@ -145,7 +145,7 @@ void VolumePlanner::restrict_repository(const std::string& node_id, VolumeOrders
 
 void VolumePlanner::gather_orders(VolumePlan& plan) {
   std::set<std::string> with_others;
-  for (const VolumeMove& move : facts_.cluster->local_moves()) with_others.insert({move.from(), move.to()});
+  for (const VolumeMove& move : facts_.storage->local_moves()) with_others.insert({move.from(), move.to()});
   for (const auto& [node_id, order] : backup_plan_.orders) with_others.insert(node_id);
   if (!backup_plan_.orders.empty() || !backup_plan_.repository.empty()) with_others.insert(leader_node_);
   resend_.insert(with_others.begin(), with_others.end());
@@ -160,7 +160,7 @@ void VolumePlanner::gather_orders(VolumePlan& plan) {
         if (order.volume().owner() == node_id && !order.volume().opening().source().backup().empty())
           orders.mutable_repository()->Assign(backup_plan_.repository.begin(), backup_plan_.repository.end());
       }
-    for (const VolumeMove& move : facts_.cluster->local_moves())
+    for (const VolumeMove& move : facts_.storage->local_moves())
       if (move.from() == node_id || move.to() == node_id) *orders.add_local_moves() = order_for(facts_, move);
     for (auto [at, end] = backup_plan_.orders.equal_range(node_id); at != end; ++at) *orders.add_backups() = at->second;
     restrict_repository(node_id, orders);

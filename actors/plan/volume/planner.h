@@ -17,7 +17,7 @@
 namespace skein::plan {
 
 struct VolumeProposal {
-  std::string name;  // of the volume; empty: the events are of the cluster
+  std::string name;  // of the volume; empty: the events are of Storage
   std::string id;
   std::uint64_t revision = 0;
   VolumeDecision decision;
@@ -49,6 +49,7 @@ class VolumePlanner {
 
   // Each after the placer and the ledger were told. A service comes before its tasks.
   void set_cluster(ClusterPtr cluster);
+  void set_storage(StoragePtr storage);
   void set_volume(const ClusterVolumePtr& volume, bool removed, std::int64_t now_ns);
   void set_service(const ServicePtr& service, bool removed);
   void set_task(const TaskPtr& task, const SpecPtr& spec, bool removed);
@@ -73,7 +74,7 @@ class VolumePlanner {
   void touch_all();
   void index_stacks();
   void note_failure(const std::string& name, const VolumeMove& move, const std::string& failure, std::int64_t now_ns);
-  void note_local_moves(const Cluster& before);
+  void note_local_moves(const Storage& before);
   void plan_volume(const std::string& name, std::int64_t now_ns, VolumePlan& plan);
   void plan_creation(const std::string& name, VolumePlan& plan);
   void plan_backups(std::int64_t now_ns, VolumePlan& plan);
@@ -92,7 +93,7 @@ class VolumePlanner {
   std::map<std::string, std::string> names_;  // of volumes, by id
   std::set<std::string> changed_;             // names
   bool local_changed_ = false, backup_changed_ = false, stacks_changed_ = false;
-  std::set<std::string> proposing_;                                   // names; the empty one stands for the cluster
+  std::set<std::string> proposing_;                                   // names; the empty one stands for Storage
   std::map<std::string, std::int64_t> due_;                           // when to look again, by such a name
   std::map<std::string, std::int64_t> refused_until_;                 // likewise
   std::set<std::string> stopping_;                                    // tasks that were asked to

@@ -71,7 +71,7 @@ VolumeEvents decide_move(const VolumeFacts& facts, const ClusterVolume& volume, 
   const Result<std::string> to = chosen_node(facts, name, false, volume.owner(), command.node_id());
   if (!to) return to.refusal();
   if (!volume.owner().empty()) return move_begun(volume, move_between(facts, name, volume.owner(), *to));
-  for (const VolumeHome* home : volume_homes::of_volume(*facts.cluster, name))
+  for (const VolumeHome* home : volume_homes::of_volume(*facts.storage, name))
     if (!home->node_id().empty() && home->node_id() != *to)
       return not_now(fmt::format("volume {} has to begin on {}, which has the plain volume", name, home->hostname()));
   return owner_change(facts, volume, *to, volume.opening(), std::nullopt);
@@ -207,14 +207,14 @@ VolumeEvents decide_restore_or_pause(const VolumeFacts& facts, const ClusterVolu
 
 VolumeEvents decide_local_move(const VolumeFacts& facts, const MoveLocalVolume& command) {
   const std::string& name = command.volume();
-  const VolumeMove* move = local_moves::find(*facts.cluster, name);
+  const VolumeMove* move = local_moves::find(*facts.storage, name);
   if (command.cancel() && (move == nullptr || move->phase() == VolumeMove::CLEANING))
     return not_now("volume " + name + " is not being moved");
   if (command.cancel()) return std::vector{local_move_ended(facts, name, {"it was cancelled"})};
   if (move != nullptr && move->to() == command.node_id()) return std::vector<Event>{};
   if (move != nullptr) return not_now(fmt::format("volume {} is being moved to {}", name, move->to_hostname()));
   std::set<std::string> nodes;
-  for (const VolumeHome* home : volume_homes::of_volume(*facts.cluster, name))
+  for (const VolumeHome* home : volume_homes::of_volume(*facts.storage, name))
     if (!home->node_id().empty() && (command.service().empty() || command.service() == home->service()))
       nodes.insert(home->node_id());
   if (nodes.empty() || facts.volume(name) != nullptr)
@@ -265,7 +265,7 @@ Result<VolumeCommandEvents> decide_volume_command(const VolumeFacts& facts, cons
     if (!events) return events.refusal();
     return VolumeCommandEvents{volume, *std::move(events)};
   };
-  if (command.has_begin_backup()) return of(nullptr, events_of(backup::begin(*facts.cluster)));
+  if (command.has_begin_backup()) return of(nullptr, events_of(backup::begin(*facts.cluster, facts.storage->backup())));
   if (command.has_move_local_volume()) return of(nullptr, decide_local_move(facts, command.move_local_volume()));
   if (command.has_restore_plain_volume())
     return of(nullptr, decide_plain_restore(facts, command.restore_plain_volume()));

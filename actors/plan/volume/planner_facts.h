@@ -88,6 +88,7 @@ struct VolumeFacts {
   const Placer& placer;
   VolumeHomes& plain;
   ClusterPtr cluster = std::make_shared<const Cluster>();
+  StoragePtr storage = std::make_shared<const Storage>();
   std::map<std::string, ClusterVolumePtr> volumes;                  // by name
   IdMap<KnownService> services;                                     // by id
   std::map<std::string, std::set<std::string>> mounted_by;          // ids of services, by the name of a volume

@@ -167,7 +167,7 @@ class VolumeGate {
   void check_plain() {
     for (const volume::Mounted& each : mounted_)
       wait(why_being_restored(facts_, each.name, waiting_.spec->spec().name()));
-    if (facts_.draining.empty() && facts_.cluster->local_moves().empty() && own_.empty()) {
+    if (facts_.draining.empty() && facts_.storage->local_moves().empty() && own_.empty()) {
       for (const volume::Mounted& each : mounted_) note_cause(each.name);
       return;
     }
@@ -175,7 +175,7 @@ class VolumeGate {
     for (const VolumeHomes::Followed& followed : facts_.plain.followed_by(task_, *waiting_.spec, is_suitable)) {
       const VolumeHome& home = followed.home;
       if (home.node_id().empty()) continue;
-      const VolumeMove* move = local_moves::find(*facts_.cluster, home.volume());
+      const VolumeMove* move = local_moves::find(*facts_.storage, home.volume());
       if (move != nullptr && move->from() != home.node_id()) move = nullptr;
       const bool stops = move != nullptr && move->phase() != VolumeMove::COPYING;
       if (stops ||
@@ -188,7 +188,7 @@ class VolumeGate {
 
   // A plain volume of its name is adopted, so a new volume begins on that node.
   std::string first_owner(const std::string& name) const {
-    for (const VolumeHome* home : volume_homes::of_volume(*facts_.cluster, name))
+    for (const VolumeHome* home : volume_homes::of_volume(*facts_.storage, name))
       if (!home->node_id().empty()) return home->node_id();
     if (!out_.node.empty()) return out_.node;
     if (!plain_homes_.empty()) return plain_homes_.front().node_id();

@@ -31,7 +31,7 @@ std::int64_t plausible_time(std::int64_t ns) {
 bool is_on_draining_node(const VolumeFacts& facts, const std::string& name) {
   if (facts.draining.empty()) return false;
   const auto is_draining = [&](const VolumeHome* home) { return facts.draining.contains(home->node_id()); };
-  if (std::ranges::any_of(volume_homes::of_volume(*facts.cluster, name), is_draining)) return true;
+  if (std::ranges::any_of(volume_homes::of_volume(*facts.storage, name), is_draining)) return true;
   const auto users = facts.users.find(name);
   if (users == facts.users.end()) return false;
   if (users->second.size() > facts.draining.size())
@@ -87,9 +87,9 @@ VolumeReports bounded_reports(VolumeReports reports) {
 // Volumes that are mounted together wait for each other.
 void VolumePlanner::touch(const std::string& name) {
   if (facts_.volumes.contains(name) || facts_.demands.contains(name)) changed_.insert(name);
-  local_changed_ = local_changed_ || !facts_.cluster->local_moves().empty() || is_on_draining_node(facts_, name);
+  local_changed_ = local_changed_ || !facts_.storage->local_moves().empty() || is_on_draining_node(facts_, name);
   backup_changed_ =
-      backup_changed_ || (knows_secret_ && plain_backups::restore_of(*facts_.cluster, name, {}) != nullptr);
+      backup_changed_ || (knows_secret_ && plain_backups::restore_of(*facts_.storage, name, {}) != nullptr);
   if (facts_.volumes.empty()) return;
   for (const std::string& other : facts_.companions(name)) {
     if (facts_.volumes.contains(other)) changed_.insert(other);
@@ -99,7 +99,7 @@ void VolumePlanner::touch(const std::string& name) {
 
 void VolumePlanner::touch_all() {
   for (const auto& [name, volume] : facts_.volumes) changed_.insert(name);
-  local_changed_ = local_changed_ || !facts_.draining.empty() || !facts_.cluster->local_moves().empty();
+  local_changed_ = local_changed_ || !facts_.draining.empty() || !facts_.storage->local_moves().empty();
   backup_changed_ = backup_changed_ || knows_secret_;
 }
 
@@ -108,26 +108,31 @@ void VolumePlanner::note_failure(const std::string& name, const VolumeMove& move
   VolumeMemory& memory = facts_.memory[name];
   memory.failure = failure;
   memory.failed_node = move.to();
-  memory.failed_index = facts_.volume(name) != nullptr ? facts_.volume(name)->revision() : facts_.cluster->revision();
+  memory.failed_index = facts_.volume(name) != nullptr ? facts_.volume(name)->revision() : facts_.storage->revision();
   memory.retry_at_ns = now_ns + (kFirstMoveRetry_ns << std::min(memory.failures++, kMoveRetryDoublingsMax));
 }
 
-void VolumePlanner::note_local_moves(const Cluster& before) {
+void VolumePlanner::note_local_moves(const Storage& before) {
   for (const VolumeMove& move : before.local_moves()) {
-    const VolumeMove* now = local_moves::find(*facts_.cluster, move.volume());
+    const VolumeMove* now = local_moves::find(*facts_.storage, move.volume());
     if (move.phase() == VolumeMove::CLEANING) continue;
     if (now != nullptr && now->phase() == VolumeMove::CLEANING) {
       facts_.memory[move.volume()] = {};
-      facts_.memory[move.volume()].opened_index = facts_.cluster->revision();
+      facts_.memory[move.volume()].opened_index = facts_.storage->revision();
     } else if (now == nullptr) {
       const std::string known = facts_.remembered(move.volume()).failure;
-      note_failure(move.volume(), move, known.empty() ? "it was cancelled" : known, facts_.cluster->updated_at_ns());
+      note_failure(move.volume(), move, known.empty() ? "it was cancelled" : known, facts_.storage->updated_at_ns());
     }
   }
 }
 
 void VolumePlanner::set_cluster(ClusterPtr cluster) {
-  const ClusterPtr before = std::exchange(facts_.cluster, std::move(cluster));
+  facts_.cluster = std::move(cluster);
+  touch_all();
+}
+
+void VolumePlanner::set_storage(StoragePtr storage) {
+  const StoragePtr before = std::exchange(facts_.storage, std::move(storage));
   note_local_moves(*before);
   local_changed_ = local_changed_ || !before->local_moves().empty();
   touch_all();
@@ -265,11 +270,11 @@ void VolumePlanner::reported(const std::string& id, const VolumeReports& said, s
       facts_.set_report(id, report);
     touch_id(report.volume_id());
   }
-  for (const VolumeMove& move : facts_.cluster->local_moves())
+  for (const VolumeMove& move : facts_.storage->local_moves())
     if (move.from() == id || move.to() == id) touch(move.volume());
   node.local_moves.assign(reports.local_moves().begin(), reports.local_moves().end());
   node.backups.assign(reports.backups().begin(), reports.backups().end());
-  const BackupState& backup = facts_.cluster->backup();
+  const BackupState& backup = facts_.storage->backup();
   backup_changed_ = backup_changed_ || (backup.run() != 0 && backup.ended_at_ns() == 0) || !reports.backups().empty();
 }
 

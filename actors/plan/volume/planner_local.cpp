@@ -13,7 +13,7 @@ namespace {
 constexpr int kLocalMovesAtOnce = 16;  // of drains, in the whole cluster; companions come on top
 
 Event local_move_advanced(const VolumeFacts& facts, const VolumeMove& move, VolumeMove::Phase phase) {
-  Event event = event_for(facts.cluster->id());
+  Event event = event_for(facts.storage->id());
   event.mutable_local_move_advanced()->set_volume(move.volume());
   event.mutable_local_move_advanced()->set_phase(phase);
   event.mutable_local_move_advanced()->set_hostname(move.to_hostname());
@@ -53,7 +53,7 @@ std::optional<Event> next_of_move(const VolumeFacts& facts, const VolumeMove& mo
   std::string failure = from.error().empty() ? to.error() : from.error();
   if (facts.is_lost(move.from()) && move.phase() != VolumeMove::INSTALLING) failure = move.from_hostname() + " is down";
   if (facts.is_lost(move.to())) failure = move.to_hostname() + " is down";
-  if (std::ranges::none_of(volume_homes::of_volume(*facts.cluster, move.volume()), is_home))
+  if (std::ranges::none_of(volume_homes::of_volume(*facts.storage, move.volume()), is_home))
     failure = "it was released";
   if (failure.empty() && move.phase() != VolumeMove::INSTALLING) failure = later_obstacle(facts, move);
   const MoveFailure why = failure.empty() ? companion_failure(facts, move.volume(), move) : MoveFailure{failure};
@@ -70,23 +70,23 @@ std::optional<Event> next_of_move(const VolumeFacts& facts, const VolumeMove& mo
 void note_uncleaned_source(const VolumeFacts& facts, const VolumeMove& move, std::vector<Event>& events) {
   const MoveReport* report = facts.local_report(move.from(), move);
   if (report != nullptr && report->cleaned()) return;
-  for (Event& event : volume_homes::record_old_copy(*facts.cluster, move).events) events.push_back(std::move(event));
+  for (Event& event : volume_homes::record_old_copy(*facts.storage, move).events) events.push_back(std::move(event));
 }
 
 bool is_owned_by_service(const VolumeFacts& facts, const std::string& name, const std::string& node_id) {
   return std::ranges::any_of(facts.services_of(name), [&](const VolumeFacts::KnownService* known) {
-    const VolumeHome* home = volume_homes::find(*facts.cluster, {name, known->service->spec().name()});
+    const VolumeHome* home = volume_homes::find(*facts.storage, {name, known->service->spec().name()});
     return home != nullptr && home->node_id() == node_id && service::owns_volumes(known->service->spec());
   });
 }
 
 void begin_due_move(const VolumeFacts& facts, const VolumeHome& home, std::int64_t now_ns, VolumeDecision& out) {
   const std::string& name = home.volume();
-  if (local_moves::find(*facts.cluster, name) != nullptr || facts.volume(name) != nullptr) return;
+  if (local_moves::find(*facts.storage, name) != nullptr || facts.volume(name) != nullptr) return;
   const bool follows_companion = !companion_destination(facts, name, home.node_id()).empty() &&
                                  obstacle_to_leaving(facts, name, home.node_id()).empty();
   if (!follows_companion &&
-      (facts.cluster->local_moves_size() >= kLocalMovesAtOnce || !moves_with_drain(facts, name, home.node_id())))
+      (facts.storage->local_moves_size() >= kLocalMovesAtOnce || !moves_with_drain(facts, name, home.node_id())))
     return;
   if (const std::int64_t retry_ns = facts.remembered(name).retry_at_ns; now_ns < retry_ns)
     return out.look_again(retry_ns);
@@ -126,14 +126,14 @@ void stop_drained(const VolumeFacts& facts, const WaitingTask& user, VolumeDecis
 std::string obstacle_to_leaving(const VolumeFacts& facts, const std::string& name, const std::string& node_id) {
   if (!facts.is_ready(node_id)) return facts.hostname(node_id) + " is not ready";
   if (!facts.keeps_volumes(node_id)) return facts.hostname(node_id) + " does not manage volumes";
-  if (plain_backups::restore_of(*facts.cluster, name, {}) != nullptr) return "it is being restored";
+  if (plain_backups::restore_of(*facts.storage, name, {}) != nullptr) return "it is being restored";
   if (name.find("{{") != std::string::npos) return "its name has a template other than the slot and the service's name";
   if (facts.plain.nodes_mounting(name).contains(node_id)) return "its data is not on that node, but mounted there";
   return obstacle_by_replicas(facts, name, node_id);
 }
 
 bool moves_with_drain(const VolumeFacts& facts, const std::string& name, const std::string& node_id) {
-  if (const VolumeMove* move = local_moves::find(*facts.cluster, name); move != nullptr && move->from() == node_id)
+  if (const VolumeMove* move = local_moves::find(*facts.storage, name); move != nullptr && move->from() == node_id)
     return true;
   if (!facts.draining.contains(node_id) || !settings::is_on(facts.cluster->spec(), settings::kVolumesMove))
     return false;
@@ -142,13 +142,13 @@ bool moves_with_drain(const VolumeFacts& facts, const std::string& name, const s
 }
 
 Event local_move_begun(const VolumeFacts& facts, const VolumeMove& move) {
-  Event event = event_for(facts.cluster->id());
+  Event event = event_for(facts.storage->id());
   *event.mutable_local_move_begun()->mutable_move() = move;
   return event;
 }
 
 Event local_move_ended(const VolumeFacts& facts, const std::string& name, const MoveFailure& failure) {
-  Event event = event_for(facts.cluster->id());
+  Event event = event_for(facts.storage->id());
   event.mutable_local_move_ended()->set_volume(name);
   event.mutable_local_move_ended()->set_failure(failure.text);
   event.mutable_local_move_ended()->set_reason(failure.reason);
@@ -157,7 +157,7 @@ Event local_move_ended(const VolumeFacts& facts, const std::string& name, const 
 
 VolumeDecision decide_local_moves(VolumeFacts& facts, std::int64_t now_ns) {
   VolumeDecision out;
-  for (const VolumeMove& move : facts.cluster->local_moves()) {
+  for (const VolumeMove& move : facts.storage->local_moves()) {
     if (std::optional<Event> next = out.events.empty() ? next_of_move(facts, move) : std::nullopt) {
       out.events.push_back(*std::move(next));
       out.cause_index = move.index();
@@ -168,11 +168,11 @@ VolumeDecision decide_local_moves(VolumeFacts& facts, std::int64_t now_ns) {
       if (live(*user->task)) out.stops.push_back({user->task, {Cause::VOLUME_STOPS, {}, move.index()}});
   }
   std::set<std::string> left = facts.draining;  // nodes that volumes may have to leave
-  for (const VolumeMove& move : facts.cluster->local_moves()) left.insert(move.from());
+  for (const VolumeMove& move : facts.storage->local_moves()) left.insert(move.from());
   for (const auto& [name, volume] : facts.volumes)
     if (volume->has_move()) left.insert(volume->owner());
   if (left.empty()) return out;
-  for (const VolumeHome& home : facts.cluster->volumes())
+  for (const VolumeHome& home : facts.storage->volumes())
     if (out.events.empty() && left.contains(home.node_id())) begin_due_move(facts, home, now_ns, out);
   for (const auto& [name, users] : facts.users)
     for (const auto& [id, user] : users)

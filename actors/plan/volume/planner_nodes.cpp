@@ -15,7 +15,7 @@ std::vector<const SpecVersion*> deciding_specs(const VolumeFacts& facts, const s
   std::vector<const SpecVersion*> specs;
   for (const VolumeFacts::KnownService* known : facts.services_of(name)) {
     const ServiceSpec& spec = known->service->spec();
-    const bool owns = volume_homes::find(*facts.cluster, {name, spec.name()}) != nullptr;
+    const bool owns = volume_homes::find(*facts.storage, {name, spec.name()}) != nullptr;
     if (!service::is_global(spec) && (!is_plain || owns)) specs.push_back(known->spec.get());
   }
   return specs;
@@ -29,13 +29,13 @@ bool can_store_pools(const Node& node) {
 
 const VolumeMove* move_of(const VolumeFacts& facts, const std::string& name) {
   const ClusterVolume* volume = facts.volume(name);
-  if (volume == nullptr) return local_moves::find(*facts.cluster, name);
+  if (volume == nullptr) return local_moves::find(*facts.storage, name);
   return volume->has_move() && !volume->move().has_restores() ? &volume->move() : nullptr;
 }
 
 bool is_on_node(const VolumeFacts& facts, const std::string& name, const std::string& node_id) {
   if (const ClusterVolume* volume = facts.volume(name)) return volume->owner() == node_id;
-  return std::ranges::any_of(volume_homes::of_volume(*facts.cluster, name),
+  return std::ranges::any_of(volume_homes::of_volume(*facts.storage, name),
                              [&](const VolumeHome* home) { return home->node_id() == node_id; });
 }
 
@@ -50,7 +50,7 @@ bool is_stored_on(const VolumeFacts& facts, const std::string& name, const std::
 // Where a service has the data of a volume; empty: on no single node.
 std::string node_of_volume(const VolumeFacts& facts, const std::string& name, const ServiceSpec& spec) {
   if (const ClusterVolume* volume = facts.volume(name)) return volume->owner();
-  const VolumeHome* home = volume_homes::find(*facts.cluster, {name, spec.name()});
+  const VolumeHome* home = volume_homes::find(*facts.storage, {name, spec.name()});
   return home == nullptr || facts.plain.nodes_mounting(name).contains(home->node_id()) ? "" : home->node_id();
 }
 

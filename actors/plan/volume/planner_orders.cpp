@@ -116,7 +116,7 @@ std::map<std::string, VolumeOrder> orders_for(const VolumeFacts& facts, const Cl
   order.set_discard(volume.removing());
   order.set_owner_down(!volume.owner().empty() && facts.is_lost(volume.owner()));
   if (volume.has_opening())
-    order.set_home_index(volume_homes::index_on_node(*facts.cluster, volume.spec().name(), volume.owner()));
+    order.set_home_index(volume_homes::index_on_node(*facts.storage, volume.spec().name(), volume.owner()));
   std::map<std::string, VolumeOrder> orders;
   for (const std::string& node_id : holders)
     if (!may_have_unlisted_data(facts, volume, node_id)) orders[node_id] = order;
@@ -129,7 +129,7 @@ std::map<std::string, VolumeOrder> orders_for(const VolumeFacts& facts, const Cl
 LocalMoveOrder order_for(const VolumeFacts& facts, const VolumeMove& move) {
   LocalMoveOrder order;
   *order.mutable_move() = move;
-  order.set_home_index(volume_homes::index_on_node(*facts.cluster, move.volume(), move.from()));
+  order.set_home_index(volume_homes::index_on_node(*facts.storage, move.volume(), move.from()));
   order.set_to_host(facts.host_of(move.to()));
   order.set_idle(move.phase() != VolumeMove::COPYING && facts.users_on(move.volume(), move.from()).empty());
   return order;
@@ -139,7 +139,7 @@ VolumeStatusList status_of_volumes(const VolumeFacts& facts, std::int64_t now_ns
   VolumeStatusList list;
   list.set_now_ns(now_ns);
   for (const auto& [name, volume] : facts.volumes) *list.add_volumes() = status_of(facts, *volume, now_ns);
-  for (const VolumeMove& move : facts.cluster->local_moves()) {
+  for (const VolumeMove& move : facts.storage->local_moves()) {
     VolumeStatus& status = *list.add_volumes();
     status.set_name(move.volume());
     if (const MoveReport* report = facts.local_report(move.from(), move))

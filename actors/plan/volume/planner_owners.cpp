@@ -156,7 +156,7 @@ class VolumeSteps {
   void open_elsewhere() {
     const VolumeOpening& opening = volume_.opening();
     const bool is_new = opening.reason() == VolumeOpening::CREATED && opening.source().snapshot().empty() &&
-                        volume_homes::of_volume(*facts_.cluster, name_).empty();
+                        volume_homes::of_volume(*facts_.storage, name_).empty();
     const bool returns = opening.from() != volume_.owner() && facts_.is_ready(opening.from()) &&
                          facts_.report(opening.from(), volume_) != nullptr;
     if (is_new || !opening.source().backup().empty()) {

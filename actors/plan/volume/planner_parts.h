@@ -132,7 +132,7 @@ TaskError why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, st
 
 // ---- planner_commands.cpp ----
 struct VolumeCommandEvents {
-  const ClusterVolume* volume = nullptr;  // nullptr: they are of the cluster
+  const ClusterVolume* volume = nullptr;  // nullptr: they are of Storage
   std::vector<Event> events = {};
 };
 Result<VolumeCommandEvents> decide_volume_command(const VolumeFacts& facts, const Command& command,

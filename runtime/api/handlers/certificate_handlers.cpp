@@ -20,7 +20,9 @@ Result<Response> list_certificates(const ApiContext& context, const Request& req
   if (!gateway) return gateway.refusal();
   const auto filter = ObjectFilter::parse(Aggregate::certificate, request.target.query.get("filters"));
   if (!filter) return filter.refusal();
-  const auto found = read(**gateway, [&](const View& view) { return std::pair{filter->select(view), view.cluster()}; });
+  const auto found = read(**gateway, [&](const View& view) {
+    return std::pair{filter->select(view), view.joined_cluster()};
+  });
   Json out = Json::array();
   for (const Object& each : found.first) out.push_back(shown_certificate(each, found.second));
   return json_response(out);
@@ -31,7 +33,7 @@ Result<Response> inspect_certificate(const ApiContext& context, const Request& r
   if (!gateway) return gateway.refusal();
   ClusterPtr cluster;
   const auto found = read(**gateway, [&](const View& view) {
-    cluster = view.cluster();
+    cluster = view.joined_cluster();
     return view.find(Aggregate::certificate, request.capture("id"));
   });
   if (!found) return found.refusal();

@@ -29,10 +29,10 @@ Refusal no_cluster_volume(const std::string& typed) { return {Errc::not_found, "
 Result<void> check_adoption(const ApiContext& context, Gateway& gateway, const std::string& name) {
   const Result<Volume> own = context.volumes.find(name);
   if (!own || own->driver == volume::kDriver) return {};
-  const ClusterPtr cluster = read(gateway, [](const View& view) { return view.cluster(); });
+  const StoragePtr storage = read(gateway, [](const View& view) { return view.storage(); });
   const auto is_here = [&](const VolumeHome* home) { return home->node_id() == gateway.node_id(); };
   const bool is_plain = !is_other_driver(own->driver);
-  if (is_plain && cluster && std::ranges::any_of(volume_homes::of_volume(*cluster, name), is_here)) return {};
+  if (is_plain && storage && std::ranges::any_of(volume_homes::of_volume(*storage, name), is_here)) return {};
   return Refusal{Errc::conflict, "create " + name + ": this node has a volume of that name with the driver " +
                                      own->driver + ", whose data would not be taken over" +
                                      (is_plain ? " because no service owns it" : "") +

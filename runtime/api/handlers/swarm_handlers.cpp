@@ -106,7 +106,7 @@ Result<Response> unlock(const ApiContext& context, const Request& request) {
 }
 
 Result<ClusterPtr> cluster_of(Gateway& gateway) {
-  ClusterPtr cluster = read(gateway, [](const View& view) { return view.cluster(); });
+  ClusterPtr cluster = read(gateway, [](const View& view) { return view.joined_cluster(); });
   if (!cluster) return as_rpc_error(Errc::unavailable, "the swarm is not initialized yet");
   return cluster;
 }

@@ -161,7 +161,7 @@ std::string volume_problem(const ShownVolume& shown) {
   std::string text = shown.status != nullptr ? shown.status->problem() : std::string{};
   if (shown.state->removing()) return text.empty() ? "it is being removed" : text;
   if (shown.cluster == nullptr) return text;
-  const std::string of_backup = backup::problem(*shown.cluster, *shown.state, shown.now);
+  const std::string of_backup = backup::problem(*shown.cluster, *shown.backup, *shown.state, shown.now);
   return text + (text.empty() || of_backup.empty() ? "" : "; ") + of_backup;
 }
 

@@ -17,6 +17,7 @@ struct ShownVolume {
   const VolumeStatus* status = nullptr;  // nullptr: the leader has not answered, or the past is shown
   const Cluster* cluster = nullptr;      // nullptr: problems of the backup are left out
   WallTime now{};
+  const BackupState* backup = &BackupState::default_instance();
 };
 
 const VolumeStatus* find_volume_status(const VolumeStatusList& list, const std::string& volume_id);  // or nullptr

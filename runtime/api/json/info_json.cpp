@@ -57,7 +57,7 @@ Json swarm_json(const ApiContext& context) {
   ClusterFacts facts;
   // Without a leader the View may be old: Docker then shows no numbers, only the reason.
   if (gateway && state.error.empty())
-    facts = read(*gateway, [](const View& view) { return ClusterFacts{view.cluster(), view.nodes()}; });
+    facts = read(*gateway, [](const View& view) { return ClusterFacts{view.joined_cluster(), view.nodes()}; });
   Json out{{"NodeID", state.node_id},
            {"NodeAddr", state.node_addr},
            {"LocalNodeState", name_of(state.kind)},

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "events/domain/backup.h"
-#include "events/domain/plain_backups.h"
 #include "events/domain/settings.h"
 #include "events/domain/volume.h"
+#include "events/domain/volume_homes.h"
 
 namespace skein::plan {
 namespace {
@@ -22,6 +22,7 @@ class BackupPlannerTest : public testing::Test {
  protected:
   BackupPlannerTest() {
     cluster_.set_id("c");
+    storage_.set_id("c");
     set("backup.secret", "s");
     set("backup.every", "1h");
     set("backup.keep", "24h");
@@ -48,7 +49,7 @@ class BackupPlannerTest : public testing::Test {
   }
 
   void add_plain(const std::string& name) {
-    VolumeHome& home = *cluster_.add_volumes();
+    VolumeHome& home = *storage_.add_volumes();
     home.set_volume(name);
     home.set_node_id("worker");
     home.set_hostname("worker");
@@ -56,14 +57,13 @@ class BackupPlannerTest : public testing::Test {
 
   void step() {
     const Result<Payload> secret = has_secret_ ? Result<Payload>{secret_} : Refusal{Errc::not_found, "no secret s"};
-    BackupInput input{cluster_, {}, "leader", secret, reports_, WallTime{now_}};
+    BackupInput input{cluster_, storage_, {}, "leader", secret, reports_, WallTime{now_}};
     for (const auto& [name, state] : volumes_) input.volumes.push_back({&state, &held_[name], is_up_});
-    for (const VolumeHome& home : cluster_.volumes()) input.plain.push_back({&home, is_up_, false, is_mounted_});
+    for (const VolumeHome& home : storage_.volumes()) input.plain.push_back({&home, is_up_, false, is_mounted_});
     input.omitted = omitted_;
     last_ = planner_.plan(input);
     EXPECT_LE(std::ranges::count(last_.orders | std::views::values, BackupOrder::PLAIN, &BackupOrder::kind), 1);
-    for (const Event& event : last_.cluster_events)
-      (event.has_plain_backup_ended() ? plain_backups::evolve : backup::evolve)(cluster_, event, {++index_, now_});
+    for (const Event& event : last_.storage_events) volume_homes::evolve(storage_, event, {++index_, now_});
     for (const auto& [name, events] : last_.volume_events) {
       ++index_;
       for (const Event& event : events) volume::evolve(volumes_[name], event, {index_, now_});
@@ -110,6 +110,7 @@ class BackupPlannerTest : public testing::Test {
 
   BackupPlanner planner_;
   Cluster cluster_;
+  Storage storage_;
   Payload secret_;
   std::map<std::string, ClusterVolume> volumes_;
   std::map<std::string, VolumeReport> held_;
@@ -127,7 +128,7 @@ TEST_F(BackupPlannerTest, StoresChangedVolumesAndThenTheCluster) {
   EXPECT_EQ(after(0), "BEGIN db CLUSTER ");
   EXPECT_EQ(volumes_["db"].backup().id(), std::string(64, 'a'));
   EXPECT_TRUE(volumes_["db"].snapshots().empty());
-  EXPECT_EQ(cluster_.backup().succeeded_at_ns(), now_);
+  EXPECT_EQ(storage_.backup().succeeded_at_ns(), now_);
   EXPECT_EQ(keep_ns_, 24 * 3600 * kSecondNs);
   EXPECT_EQ(last_.look_again_at_ns, now_ + 3600 * kSecondNs);
   EXPECT_EQ(after(3599), "");
@@ -140,7 +141,7 @@ TEST_F(BackupPlannerTest, StoresChangedVolumesAndThenTheCluster) {
 
 TEST_F(BackupPlannerTest, StoresAnIdleVolumeOnRequestAfterARestoreAndInAnotherRepository) {
   after(0);
-  backup::evolve(cluster_, backup::begin(cluster_)->events.at(0), {++index_, now_});
+  volume_homes::evolve(storage_, backup::begin(cluster_, storage_.backup())->events.at(0), {++index_, now_});
   EXPECT_EQ(after(1), "BEGIN db CLUSTER ");
   volumes_["db"].set_restored_index(++index_);
   EXPECT_EQ(after(3600), "BEGIN db CLUSTER ");
@@ -151,11 +152,11 @@ TEST_F(BackupPlannerTest, StoresAnIdleVolumeOnRequestAfterARestoreAndInAnotherRe
 TEST_F(BackupPlannerTest, RepeatsAFailedRunSooner) {
   errors_[BackupOrder::BEGIN] = "wrong password";
   EXPECT_EQ(after(0), "BEGIN ");
-  EXPECT_EQ(cluster_.backup().failure(), "wrong password");
+  EXPECT_EQ(storage_.backup().failure(), "wrong password");
   errors_.clear();
   EXPECT_EQ(after(899), "");
   EXPECT_EQ(after(1), "BEGIN db CLUSTER ");
-  EXPECT_EQ(cluster_.backup().failure(), "");
+  EXPECT_EQ(storage_.backup().failure(), "");
 }
 
 TEST_F(BackupPlannerTest, ReportsARemovedSecretAtOnce) {
@@ -163,7 +164,7 @@ TEST_F(BackupPlannerTest, ReportsARemovedSecretAtOnce) {
   has_secret_ = false;
   const std::uint64_t before = index_;
   EXPECT_EQ(after(1), "");
-  EXPECT_EQ(cluster_.backup().failure(), "backup.secret cannot be read: no secret s");
+  EXPECT_EQ(storage_.backup().failure(), "backup.secret cannot be read: no secret s");
   EXPECT_EQ(index_, before + 2);
   has_secret_ = true;
   EXPECT_EQ(after(900), "BEGIN CLUSTER ");
@@ -173,7 +174,7 @@ TEST_F(BackupPlannerTest, AFailedVolumeIsNamedAndNothingIsForgotten) {
   is_up_ = false;
   EXPECT_EQ(after(0), "BEGIN ");
   EXPECT_EQ(after(15), "CLUSTER ");
-  EXPECT_EQ(cluster_.backup().failure(), "no backup of volume db: its node worker is down");
+  EXPECT_EQ(storage_.backup().failure(), "no backup of volume db: its node worker is down");
   EXPECT_EQ(keep_ns_, 0);
   is_up_ = true;
   held_["db"].set_failed_snapshot(1);
@@ -191,7 +192,7 @@ TEST_F(BackupPlannerTest, ANewLeaderContinuesAtEachStep) {
     for (int i = 0; i < steps; ++i) step();
     planner_ = BackupPlanner{};
     after(0);
-    EXPECT_EQ(cluster_.backup().succeeded_at_ns(), now_) << steps;
+    EXPECT_EQ(storage_.backup().succeeded_at_ns(), now_) << steps;
     for (const auto& each : volumes_) {
       EXPECT_EQ(each.second.backup().data_at_ns(), now_) << steps;
       EXPECT_TRUE(each.second.snapshots().empty());
@@ -224,7 +225,7 @@ TEST_F(BackupPlannerTest, AVolumeThatCannotBeOpenedDoesNotHoldUpTheCluster) {
   volumes_["db"].mutable_opening()->set_reason(VolumeOpening::RESTORED);
   held_["db"].set_error("no such snapshot");
   EXPECT_EQ(after(0), "BEGIN CLUSTER ");
-  EXPECT_THAT(cluster_.backup().failure(), testing::HasSubstr("cannot open it: no such snapshot"));
+  EXPECT_THAT(storage_.backup().failure(), testing::HasSubstr("cannot open it: no such snapshot"));
 }
 
 TEST_F(BackupPlannerTest, OpensTheRepositoryForARestore) {
@@ -241,29 +242,29 @@ TEST_F(BackupPlannerTest, StoresThePlainVolumesOfANodeOneAfterTheOther) {
   volumes_.clear();
   for (const char* name : {"one", "two"}) add_plain(name);
   EXPECT_EQ(after(0), "BEGIN one two CLUSTER ");
-  EXPECT_EQ(cluster_.volumes(1).backup().data_at_ns(), now_);
+  EXPECT_EQ(storage_.volumes(1).backup().data_at_ns(), now_);
   is_up_ = false;
   EXPECT_EQ(after(3600), "BEGIN ");
   EXPECT_EQ(after(15), "CLUSTER ");
-  EXPECT_THAT(cluster_.backup().failure(),
+  EXPECT_THAT(storage_.backup().failure(),
               testing::StartsWith("no backup of volume one, volume two; volume one: its node worker is down"));
-  EXPECT_EQ(cluster_.volumes(1).backup().id(), std::string(64, 'a'));
+  EXPECT_EQ(storage_.volumes(1).backup().id(), std::string(64, 'a'));
   EXPECT_EQ(keep_ns_, 0);
 }
 
 TEST_F(BackupPlannerTest, OnlyAVolumeThatNoServiceMountsMayBeAbsent) {
   add_plain("absent");
   after(0);
-  EXPECT_THAT(cluster_.backup().failure(), testing::StartsWith("no backup of volume absent"));
+  EXPECT_THAT(storage_.backup().failure(), testing::StartsWith("no backup of volume absent"));
   is_mounted_ = false;
   after(900);
-  EXPECT_EQ(cluster_.backup().failure(), "");
+  EXPECT_EQ(storage_.backup().failure(), "");
 }
 
 TEST_F(BackupPlannerTest, AnOmissionFailsTheRunButOldBackupsExpire) {
   omitted_.push_back({"volume cache of web", "why"});
   EXPECT_EQ(after(0), "BEGIN db CLUSTER ");
-  EXPECT_THAT(cluster_.backup().failure(),
+  EXPECT_THAT(storage_.backup().failure(),
               testing::StartsWith("no backup of volume cache of web: why; if it is disposable"));
   EXPECT_EQ(keep_ns_, 24 * 3600 * kSecondNs);
   EXPECT_EQ(after(900), "") << "another attempt would leave out the same";

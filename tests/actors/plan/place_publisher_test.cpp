@@ -27,17 +27,17 @@ class PlacePublisherTest : public testing::Test {
   }
   // In the order of their names.
   void set_homes(const std::vector<std::string>& volumes, const std::string& left_on = {}) {
-    auto cluster = std::make_shared<Cluster>();
+    auto storage = std::make_shared<Storage>();
     for (const std::string& volume : volumes) {
-      VolumeHome& home = *cluster->add_volumes();
+      VolumeHome& home = *storage->add_volumes();
       home.set_volume(volume);
       home.set_service("db");
       home.set_node_id("a");
       home.set_index(7);
       home.set_left_on(left_on);
     }
-    facts_.cluster = std::move(cluster);
-    publisher_.on_cluster();
+    facts_.storage = std::move(storage);
+    publisher_.on_storage();
   }
   void set_service(const std::string& source, std::uint64_t replicas, bool removed = false) {
     auto service = std::make_shared<Service>();

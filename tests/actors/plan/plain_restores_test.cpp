@@ -23,6 +23,7 @@ class PlainRestoresTest : public testing::Test {
     secret.set_value("s");
     settings::evolve(*cluster_->mutable_spec(), secret);
     facts_.cluster = cluster_;
+    facts_.storage = storage_;
     for (const char* id : {"a", "b"}) {
       auto node = std::make_shared<Node>();
       node->set_id(id);
@@ -35,7 +36,7 @@ class PlainRestoresTest : public testing::Test {
 
   // In the order of volumes and services.
   ServiceSpec& own(const std::string& volume, const std::string& service, const std::string& node_id) {
-    VolumeHome& home = *cluster_->add_volumes();
+    VolumeHome& home = *storage_->add_volumes();
     home.set_volume(volume);
     home.set_service(service);
     home.set_node_id(node_id);
@@ -56,9 +57,7 @@ class PlainRestoresTest : public testing::Test {
 
   void log(const std::vector<Event>& events) {
     ++index_;
-    for (const Event& event : events)
-      (volume_homes::is_about_volume(event) ? volume_homes::evolve : plain_backups::evolve)(*cluster_, event,
-                                                                                            {index_, now_ns_});
+    for (const Event& event : events) volume_homes::evolve(*storage_, event, {index_, now_ns_});
   }
   Result<void> restore(const std::string& volume, const std::string& service = {}) {
     RestorePlainVolume command;
@@ -86,10 +85,11 @@ class PlainRestoresTest : public testing::Test {
     return ordered;
   }
   const std::string& node_of(const std::string& volume, const std::string& service) const {
-    return volume_homes::find(*cluster_, {volume, service})->node_id();
+    return volume_homes::find(*storage_, {volume, service})->node_id();
   }
 
   const std::shared_ptr<Cluster> cluster_ = std::make_shared<Cluster>();
+  const std::shared_ptr<Storage> storage_ = std::make_shared<Storage>();
   Placer placer_;
   VolumeHomes ledger_{[this](std::string_view id) { return placer_.node(id); }};
   VolumeFacts facts_{placer_, ledger_};
@@ -104,7 +104,7 @@ TEST_F(PlainRestoresTest, AFailureLeavesAVolumeThatHasDataAsItWas) {
   EXPECT_FALSE(restore("rows"));
   EXPECT_EQ(fetch("no such backup"), 1U);
   EXPECT_EQ(why_being_restored(facts_, "rows", "db"), "");
-  EXPECT_EQ(cluster_->volumes(0).index(), 0U);
+  EXPECT_EQ(storage_->volumes(0).index(), 0U);
 }
 
 TEST_F(PlainRestoresTest, TheTaskOfALostNodeWaitsUntilAnAttemptSucceeds) {
@@ -121,8 +121,8 @@ TEST_F(PlainRestoresTest, TheTaskOfALostNodeWaitsUntilAnAttemptSucceeds) {
 
 TEST_F(PlainRestoresTest, TheDataOfANodeThatMayReturnIsLeftBehind) {
   own("rows", "db", "b");
-  cluster_->mutable_volumes(0)->set_hostname("b");
-  cluster_->mutable_volumes(0)->mutable_backup()->set_failure("its node is down");
+  storage_->mutable_volumes(0)->set_hostname("b");
+  storage_->mutable_volumes(0)->mutable_backup()->set_failure("its node is down");
   auto down = std::make_shared<Node>(*placer_.node("b"));
   down->mutable_status()->set_state(NodeStatus::DOWN);
   placer_.upsert_node(std::move(down));
@@ -132,8 +132,8 @@ TEST_F(PlainRestoresTest, TheDataOfANodeThatMayReturnIsLeftBehind) {
   log(*decide_plain_restore(facts_, command));
   fetch();
   EXPECT_EQ(node_of("rows", "db"), "a");
-  EXPECT_EQ(cluster_->volumes(0).left_on(), "b");
-  EXPECT_EQ(cluster_->volumes(0).backup().failure(), "");
+  EXPECT_EQ(storage_->volumes(0).left_on(), "b");
+  EXPECT_EQ(storage_->volumes(0).backup().failure(), "");
 }
 
 TEST_F(PlainRestoresTest, TwoVolumesOfOneNameComeBackOnTwoNodes) {
@@ -160,7 +160,7 @@ TEST_F(PlainRestoresTest, ARunStoresASharedVolumeOnceAndNoDisposableOne) {
   label.set_value("cache");
   own("rows", "db", "a");
   own("rows", "dump", "a");
-  BackupInput input{*cluster_, {}, "a", invalid(""), {}, {}};
+  BackupInput input{*cluster_, *storage_, {}, "a", invalid(""), {}, {}};
   add_plain_volumes(facts_, input);
   ASSERT_EQ(input.plain.size(), 1U);
   EXPECT_EQ(input.plain[0].home->volume(), "rows");

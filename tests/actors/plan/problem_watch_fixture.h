@@ -78,7 +78,7 @@ class ProblemWatchTest : public testing::Test {
   }
   void change_leader() {
     view = View::from_snapshot(view.to_snapshot());
-    watch = ProblemWatch{view.problems(), now_ns};
+    watch = ProblemWatch{*view.singletons().get<ProblemList>(), now_ns};
     watch.follow(Change{Aggregate::service, "web", false, view.service("web")}, now_ns);
     std::vector<TaskPtr> tasks = view.tasks();
     std::ranges::sort(tasks, {}, [](const TaskPtr& task) { return task->created_at_ns(); });

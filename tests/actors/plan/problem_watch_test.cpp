@@ -142,7 +142,7 @@ TEST_F(ProblemWatchTest, ANewLeaderRepeatsNothingAndEndsWhatIsOver) {
   pass(60);
   EXPECT_THAT(logged, ElementsAre("+service-unplaceable"));
   const StateDelta whole = parsed_delta(view.whole_state());
-  EXPECT_EQ(View::from_deltas({&whole, 1}).problems().size(), 1U);
+  EXPECT_EQ(View::from_deltas({&whole, 1}).problems().size(), 1);
   observe(TASK_RUNNING);
   change_leader();
   pass(20);
@@ -217,7 +217,7 @@ TEST_F(ProblemWatchTest, TheLogHasABoundedNumberOfOpenProblems) {
     many.push_back(new_problem("volume-problem", {"volume", std::to_string(n), "v"}, "", ""));
   watch.set_surveyed(many, now_ns);
   pass(60);
-  EXPECT_EQ(view.problems().size(), kLoggedProblemsMax);
+  EXPECT_EQ(view.problems().size(), int{kLoggedProblemsMax});
   EXPECT_EQ(present().size(), many.size());
   EXPECT_EQ(watch.book().next_due_ns(), 0);
 }

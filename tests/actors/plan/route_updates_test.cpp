@@ -152,7 +152,7 @@ TEST(RouteUsers, OnlyHashesThatTheProxyCanCheckQuicklyAreAccepted) {
 
 TEST(EntryNodes, TheLabelsOfAnUpgradeChangeNoNodesPart) {
   Cluster upgraded;
-  for (const Event& event : settings::complete(upgraded).events)
+  for (const Event& event : settings::complete(upgraded, false).events)
     settings::evolve(*upgraded.mutable_spec(), event.setting_changed());
   ASSERT_EQ(route::entry_rule(upgraded.spec(), true), route::EntryRule::managers);
   for (const bool any_has_label : {false, true})

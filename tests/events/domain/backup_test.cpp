@@ -53,6 +53,8 @@ TEST(BackupRepository, RefusalsNameTheCauseAndShowNoValue) {
 
 TEST(BackupRuns, FailedAndOverdueBackupsAreProblems) {
   Cluster state;
+  Storage storage;
+  BackupState& runs = *storage.mutable_backup();
   const auto set = [&](const char* name, const char* value) {
     SettingChanged changed;
     changed.set_name(name);
@@ -60,29 +62,30 @@ TEST(BackupRuns, FailedAndOverdueBackupsAreProblems) {
     settings::evolve(*state.mutable_spec(), changed);
   };
   const auto run_at = [&](std::int64_t second, const std::string& failure, BackupState::Reason reason = {}) {
-    const std::uint64_t index = state.backup().run() + 2;
-    backup::evolve(state, backup::begin(state)->events.at(0), {index, second * kSecondNs});
-    EXPECT_FALSE(backup::begin(state));
-    EXPECT_TRUE(backup::end(state, index - 1, "").empty());
-    backup::evolve(state, backup::end(state, index, failure, {}, reason).events.at(0), {index + 1, second * kSecondNs});
+    const std::uint64_t index = runs.run() + 2;
+    backup::evolve(runs, backup::begin(state, runs)->events.at(0), {index, second * kSecondNs});
+    EXPECT_FALSE(backup::begin(state, runs));
+    EXPECT_TRUE(backup::end(storage, index - 1, "").empty());
+    backup::evolve(runs, backup::end(storage, index, failure, {}, reason).events.at(0),
+                   {index + 1, second * kSecondNs});
   };
-  EXPECT_FALSE(backup::begin(state));
+  EXPECT_FALSE(backup::begin(state, runs));
   set("backup.secret", "s");
   set("backup.every", "100s");
   ClusterVolume idle;
   idle.set_owner("n1");
   run_at(1000, "");
-  EXPECT_THAT(backup::problems(state, WallTime{1200 * kSecondNs}), ElementsAre());
-  EXPECT_THAT(backup::problems(state, WallTime{1201 * kSecondNs}), ElementsAre(HasSubstr("overdue")));
-  EXPECT_THAT(backup::problem(state, idle, WallTime{1201 * kSecondNs}), HasSubstr("overdue"));
+  EXPECT_THAT(backup::problems(state, runs, WallTime{1200 * kSecondNs}), ElementsAre());
+  EXPECT_THAT(backup::problems(state, runs, WallTime{1201 * kSecondNs}), ElementsAre(HasSubstr("overdue")));
+  EXPECT_THAT(backup::problem(state, runs, idle, WallTime{1201 * kSecondNs}), HasSubstr("overdue"));
   run_at(1300, "another volume is missing", BackupState::PARTS_MISSING);
-  EXPECT_THAT(backup::problems(state, WallTime{1301 * kSecondNs}),
+  EXPECT_THAT(backup::problems(state, runs, WallTime{1301 * kSecondNs}),
               ElementsAre(HasSubstr("failed"), HasSubstr("overdue")));
-  EXPECT_EQ(backup::problem(state, idle, WallTime{1301 * kSecondNs}), "");
+  EXPECT_EQ(backup::problem(state, runs, idle, WallTime{1301 * kSecondNs}), "");
   run_at(1400, "wrong password");
-  EXPECT_THAT(backup::problem(state, idle, WallTime{1401 * kSecondNs}), HasSubstr("wrong password"));
+  EXPECT_THAT(backup::problem(state, runs, idle, WallTime{1401 * kSecondNs}), HasSubstr("wrong password"));
   set("backup.secret", "off");
-  EXPECT_THAT(backup::problems(state, WallTime{1401 * kSecondNs}), ElementsAre());
+  EXPECT_THAT(backup::problems(state, runs, WallTime{1401 * kSecondNs}), ElementsAre());
 }
 
 // What a backup leaves out of a service with this mode and mount. The volume "known" is backed up.

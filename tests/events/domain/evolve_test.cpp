@@ -5,14 +5,15 @@
 
 #include <vector>
 
+#include "events/domain/certificate.h"
 #include "events/domain/cluster.h"
 #include "events/domain/config.h"
-#include "events/domain/kept_contents.h"
 #include "events/domain/network.h"
 #include "events/domain/node.h"
 #include "events/domain/secret.h"
 #include "events/domain/service.h"
 #include "events/domain/task.h"
+#include "events/domain/volume_homes.h"
 
 namespace skein {
 namespace {
@@ -39,12 +40,7 @@ void expect_total(int first, int end, Evolve evolve) {
     for (const Event& event : own) {
       State state;
       evolve(state, before, {6, 60});
-      const std::uint64_t revision = state.revision();
       evolve(state, event, {7, 70});
-      if (kept_contents::is_about_kept(event)) {  // the actors of files and services write these, too
-        EXPECT_EQ(state.revision(), revision);
-        continue;
-      }
       EXPECT_EQ(state.revision(), 7u);
       EXPECT_EQ(state.updated_at_ns(), 70);
     }
@@ -52,7 +48,12 @@ void expect_total(int first, int end, Evolve evolve) {
 }
 
 TEST(Evolve, FoldsEveryKindOfItsAggregateIntoAnyState) {
-  expect_total<Cluster>(20, 40, cluster::evolve);
+  expect_total<Cluster>(20, 28, cluster::evolve);
+  expect_total<Cluster>(32, 38, cluster::evolve);
+  expect_total<Storage>(28, 31, volume_homes::evolve);
+  expect_total<Storage>(180, 185, volume_homes::evolve);
+  expect_total<Storage>(195, 198, volume_homes::evolve);
+  expect_total<RouteAuthority>(185, 188, certificate::evolve_authority);
   expect_total<Node>(40, 60, node::evolve);
   expect_total<Service>(60, 80, service::evolve);
   expect_total<Task>(80, 100, task::evolve);
@@ -68,6 +69,7 @@ TEST(EvolveDeathTest, StopsAtAnEventOfAnotherAggregate) {
   Task task;
   File file;
   EXPECT_DEATH(cluster::evolve(cluster, foreign, {1, 1}), "not an event of the cluster");
+  EXPECT_DEATH(cluster::evolve(cluster, kinds(28, 31).at(0), {1, 1}), "not an event of the cluster");
   EXPECT_DEATH(task::evolve(task, foreign, {1, 1}), "not an event of a task");
   EXPECT_DEATH(secret::evolve(file, kinds(130, 140).at(0), {1, 1}), "not an event of a secret");
 }

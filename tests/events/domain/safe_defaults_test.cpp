@@ -63,9 +63,9 @@ void set_by_user(Cluster& cluster, std::string_view name, const char* value) {
 TEST(UpgradedSettings, AreThoseOfANewCluster) {
   Cluster upgraded, founded;
   settings::set_recommended(*founded.mutable_spec());
-  apply_settings(upgraded, settings::complete(upgraded));
+  apply_settings(upgraded, settings::complete(upgraded, false));
   EXPECT_EQ(upgraded.spec().SerializeAsString(), founded.spec().SerializeAsString());
-  EXPECT_TRUE(settings::complete(founded).empty());
+  EXPECT_TRUE(settings::complete(founded, false).empty());
 }
 
 TEST(UpgradedSettings, KeepWhatAUserHasSetAndRemoveNoBackups) {
@@ -73,7 +73,7 @@ TEST(UpgradedSettings, KeepWhatAUserHasSetAndRemoveNoBackups) {
   set_by_user(cluster, settings::kVolumesWait, "off");
   set_by_user(cluster, settings::kImagesKeep, "1h");
   set_by_user(cluster, settings::kBackupSecret, "repository");
-  apply_settings(cluster, settings::complete(cluster));
+  apply_settings(cluster, settings::complete(cluster, false));
   EXPECT_EQ(settings::value_of(cluster.spec(), settings::kVolumesWait), "off");
   EXPECT_EQ(settings::value_of(cluster.spec(), settings::kImagesKeep), "1h");
   EXPECT_EQ(settings::value_of(cluster.spec(), settings::kValuesHide), "on");

@@ -30,7 +30,6 @@ Result<Decision> decide_cluster(const Cluster& state, const Block& block, const 
   if (command.has_found_cluster()) return cluster::decide(state, command.found_cluster(), context);
   if (command.has_update_cluster()) return cluster::decide(state, command.update_cluster(), context);
   if (command.has_change_setting()) return settings::decide(state, command.change_setting());
-  if (command.has_release_volume()) return volume_homes::decide(state, command.release_volume(), nullptr);
   return unknown(block);
 }
 
@@ -134,6 +133,13 @@ Result<Decision> decide_config(const File& state, const Block& block, const Deci
 TEST(DomainScript, Cluster) {
   run_script(script("cluster"),
              [](const Block& block) { return run_block<Cluster>(block, decide_cluster, cluster::evolve); });
+}
+TEST(DomainScript, Storage) {
+  const auto decide = [](const Storage& state, const Block& block, const DecideContext&) {
+    return volume_homes::decide(state, command_of(block).release_volume(), nullptr);
+  };
+  run_script(script("storage"),
+             [&](const Block& block) { return run_block<Storage>(block, decide, volume_homes::evolve); });
 }
 TEST(DomainScript, Node) {
   run_script(script("node"), [](const Block& block) { return run_block<Node>(block, decide_node, node::evolve); });

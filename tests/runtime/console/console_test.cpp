@@ -118,14 +118,14 @@ TEST_F(ConsoleTest, FindsTheHomesOfAVolumeWhoseNameIsATemplate) {
   mount.set_source("data-{{.Task.Slot}}");
   const auto service = std::make_shared<Service>();
   *service->mutable_spec() = spec;
-  Cluster cluster;
+  Storage storage;
   for (const std::string volume : {"data-2", "data-old"}) {
-    VolumeHome& home = *cluster.add_volumes();
+    VolumeHome& home = *storage.add_volumes();
     home.set_volume(volume);
     home.set_service("web");
     home.set_hostname("has-" + volume);
   }
-  const VolumeUses uses = volume_uses({service}, {}, cluster);
+  const VolumeUses uses = volume_uses({service}, {}, storage);
   ASSERT_EQ(uses.of_node_volumes.size(), 1U);
   EXPECT_EQ(uses.of_node_volumes[0].homes, std::set<std::string>{"has-data-2"});
   world_.gateway->append(event);

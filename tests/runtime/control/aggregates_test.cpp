@@ -11,6 +11,7 @@
 #include "events/domain/status_query.h"
 #include "events/proto/history.pb.h"
 #include "events/store/log_level.h"
+#include "events/views/singletons.h"
 #include "runtime/api/control_operations.h"
 #include "runtime/query/answer_objects.h"
 
@@ -36,15 +37,18 @@ Envelope with_body(const FieldDescriptor* body) {
   return envelope;
 }
 
+bool has_event(const AggregateRow& row, int number) {
+  return std::ranges::any_of(row.events, [number](const NumberRange& range) { return range.contains(number); });
+}
+
 TEST(Aggregates, EveryEventHasOneRow) {
   for (const FieldDescriptor* body : bodies_of(Event::descriptor())) {
-    const auto has_it = [&](const AggregateRow& row) {
-      return row.events.contains(body->number()) || row.more_events.contains(body->number());
-    };
+    const auto has_it = [&](const AggregateRow& row) { return has_event(row, body->number()); };
     EXPECT_EQ(std::ranges::count_if(aggregate_rows(), has_it), 1)
         << body->full_name() << " must be in the `events` of one row in " << kRowsFile;
     const auto event = with_body<Event>(body);
     const AggregateRow& row = row_of(aggregate_of(event));
+    EXPECT_TRUE(has_event(row, body->number())) << body->full_name() << " is outside the ranges of its host";
     if (row.has_table()) {
       EXPECT_TRUE(body->name().starts_with(row.name)) << body->full_name() << " is in the range of " << row.plural;
     }
@@ -95,6 +99,8 @@ TEST(Aggregates, AccessRulesFindTheLabelsOfEveryCommand) {
 TEST(Aggregates, EveryStateMessageHasARow) {
   std::set<const Descriptor*> known{Cluster::descriptor(), Task::descriptor()};
   for (const AggregateRow& row : aggregate_rows()) known.insert(state_message_of(row.kind));
+  for (const AggregateRow& row : singleton_rows())
+    visit_singleton(row, [&]<class State>(Evolve<State>) { known.insert(State::descriptor()); });
   const auto* file = Snapshot::descriptor()->file();
   for (int i = 0; i < file->message_type_count(); ++i) {
     const Descriptor* message = file->message_type(i);
@@ -121,7 +127,7 @@ TEST(Aggregates, EveryTableHasItsLists) {
         << "Answer needs a list of " << row.plural << " in events/proto/control.proto";
     EXPECT_EQ(lower_case(control::Kind_Name(static_cast<control::Kind>(row.listed_as))), row.plural)
         << "`listed_as` of " << row.plural << " in " << kRowsFile;
-    EXPECT_TRUE(row.events.contains(row.created_by) && row.events.contains(row.removed_by))
+    EXPECT_TRUE(has_event(row, row.created_by) && has_event(row, row.removed_by))
         << "`created_by` and `removed_by` of " << row.plural << " in " << kRowsFile;
     EXPECT_TRUE(row.is_named() || !row.generic) << row.plural << " need `created_name` in " << kRowsFile;
   }

@@ -45,12 +45,12 @@ struct JointMoves : testing::TestWithParam<std::string>, VolumeCluster {
     world.held_jobs["journal"] = job;
     set_availability(*source, NodeSpec::DRAIN);
     pass(8s);
-    CHECK(!view().cluster()->local_moves().empty(), story());
-    return machine(view().cluster()->local_moves(0).to());
+    CHECK(!view().storage()->local_moves().empty(), story());
+    return machine(view().storage()->local_moves(0).to());
   }
   void fail_and_return(VolumeMachine& node) {
     power_off(node);
-    ASSERT_TRUE(pass_until([&] { return view().cluster()->local_moves().empty(); }, 60s));
+    ASSERT_TRUE(pass_until([&] { return view().storage()->local_moves().empty(); }, 60s));
     world.held_jobs.clear();
     start(node);
   }
@@ -94,7 +94,7 @@ TEST_P(JointMoves, ADrainSendsTheRemainingOneToTheSameNode) {
 TEST_P(JointMoves, AFolderThatWasNotRenamedIsReported) {
   const VolumeMachine& receiver = drain_until(LocalMoveJob::Kind::set_aside);
   fail_and_return(*source);
-  const VolumeHome home = *volume_homes::find(*view().cluster(), {"journal", "pair"});
+  const VolumeHome home = *volume_homes::find(*view().storage(), {"journal", "pair"});
   EXPECT_EQ(home.node_id(), receiver.host.id());
   EXPECT_EQ(home.left_on(), view().node(source->host.id())->description().hostname());
   EXPECT_TRUE(runs_on(receiver));

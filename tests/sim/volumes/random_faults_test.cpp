@@ -19,7 +19,7 @@ VolumeMachine& some_machine(VolumeCluster& cluster) {
   const ClusterVolume volume = cluster.volume();
   std::vector<std::string> ids{volume.owner(), volume.owner(), volume.move().to()};
   for (const VolumeCopy& copy : volume.copies()) ids.push_back(copy.node_id());
-  for (const VolumeMove& move : cluster.view().cluster()->local_moves())
+  for (const VolumeMove& move : cluster.view().storage()->local_moves())
     ids.insert(ids.end(), {move.from(), move.to()});
   if (const VolumeMachine* const plain = cluster.writer("files")) ids.push_back(plain->host.id());
   ids.push_back(cluster.machines[cluster.world.rng.below(cluster.machines.size())]->host.id());

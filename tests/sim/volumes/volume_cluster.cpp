@@ -332,7 +332,7 @@ void VolumeCluster::violate(const std::string& rule) {
 std::string VolumeCluster::unsettled() {
   const ClusterVolume now = volume();
   if (now.owner().empty() || now.has_opening() || now.has_move()) return "the volume is not open, or moves";
-  if (!view().cluster()->local_moves().empty()) return "the plain volume moves";
+  if (!view().storage()->local_moves().empty()) return "the plain volume moves";
   if (writer("data") != &machine(now.owner())) return "nothing writes on the owner";
   if (writer("files") == nullptr) return "nothing writes to the plain volume";
   if (!has_standbys()) return "standbys are missing";

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "events/domain/stored_fields.h"
 #include "runtime/api/json/certificate_json.h"
 #include "runtime/query/object_rows.h"
 #include "tools/skein/commands/aggregate_commands.h"
@@ -60,9 +61,9 @@ std::optional<int> renewal_verdict(Session& session, const SiteCertificate& befo
                                      expiry_text(state));
     return kDone;
   }
-  const CertificateProblem& of_account = answer.cluster().http_authority().account().problem();
-  if (of_account.at_ns() > cluster_before.http_authority().account().problem().at_ns() &&
-      answer.cluster().http_authority().account().url().empty())
+  const AcmeAccount account = account_in(answer.cluster());
+  const CertificateProblem& of_account = account.problem();
+  if (of_account.at_ns() > account_in(cluster_before).problem().at_ns() && account.url().empty())
     return session.complain(host + ": " + of_account.text());
   if (state.problem().at_ns() > before.problem().at_ns()) return session.complain(host + ": " + state.problem().text());
   return std::nullopt;
@@ -99,7 +100,7 @@ int renew_certificate(Session& session, const std::string& typed, bool detach) {
 int print_route_root(Session& session) {
   const auto answer = session.ask({});
   if (!answer) return session.fail(answer.refusal());
-  const std::string& pem = answer->cluster().http_authority().root_cert_pem();
+  const std::string pem = singleton_in<RouteAuthority>(answer->cluster()).http_authority().root_cert_pem();
   if (pem.empty())
     return session.complain("the cluster has no root for sites yet; the first route with HTTPS makes it");
   session.console.out << Printable::lines(pem);

@@ -30,7 +30,7 @@ std::vector<Finding> certificate_findings(Session& session) {
   std::vector<Finding> findings;
   const auto answer = all_of(access_of(session), control::CERTIFICATES);
   if (!answer) return findings;
-  const std::string of_account = authority_error(answer->cluster());
+  const std::string of_account = account_in(answer->cluster()).problem().text();
   if (!of_account.empty())
     findings.push_back({true, "ACME account: " + of_account, "Certificates may not be ordered.", "skein setting ls"});
   std::size_t own = 0, unnamed = 0;

@@ -17,6 +17,7 @@
 #include "events/domain/file_versions.h"
 #include "events/domain/kept_contents.h"
 #include "events/domain/settings.h"
+#include "events/domain/stored_fields.h"
 #include "events/domain/task_state.h"
 #include "events/views/event_targets.h"
 #include "tools/skein/format/record_text.h"
@@ -39,7 +40,9 @@ class FileInventory {
 
   bool is_secret() const { return secret_; }
   const Cluster& cluster() const { return cluster_.cluster(); }
-  kept_contents::Versions kept(const std::string& name) const { return kept_contents::named(cluster(), secret_, name); }
+  kept_contents::Versions kept(const std::string& name, const std::string& content = {}) const {
+    return kept_contents::named(kept_, secret_, name, content);
+  }
   const File* with_id(const std::string& id) const { return find_in(by_id_, id); }
   const File* named(const std::string& name) const { return find_in(by_name_, name); }
 
@@ -47,7 +50,7 @@ class FileInventory {
   Result<std::set<std::string>> names(const std::vector<std::string>& typed) const {
     std::set<std::string> all;
     for (const File& file : files_.files()) all.insert(file.spec().name());
-    for (const KeptContent& version : cluster().kept())
+    for (const KeptContent& version : kept_.kept())
       if (version.secret() == secret_) all.insert(version.name());
     if (typed.empty()) return all;
     std::set<std::string> chosen;
@@ -74,7 +77,7 @@ class FileInventory {
     if (typed.size() < kPrintedIdSize) return std::nullopt;
     if (const auto next = by_id_.lower_bound(typed); next != by_id_.end() && next->first.starts_with(typed))
       return files_.files(next->second).spec().name();
-    for (const KeptContent& version : cluster().kept())
+    for (const KeptContent& version : kept_.kept())
       if (version.secret() == secret_ && version.file_id().starts_with(typed)) return version.name();
     return std::nullopt;
   }
@@ -85,6 +88,7 @@ class FileInventory {
 
   bool secret_;
   control::Answer cluster_, files_;
+  KeptContents kept_ = singleton_in<KeptContents>(cluster());
   Places by_id_, by_name_;
 };
 
@@ -232,8 +236,7 @@ Command purge_command(const FileInventory& inventory, const std::string& name) {
 
 bool has_old_content_again(const FileInventory& inventory, const std::string& name) {
   const File* file = inventory.named(name);
-  return file != nullptr &&
-         !kept_contents::named(inventory.cluster(), inventory.is_secret(), name, file->spec().payload()).empty();
+  return file != nullptr && !inventory.kept(name, file->spec().payload()).empty();
 }
 
 // A certificate that is in force keeps its own copy of the key, until its route has a usable one.

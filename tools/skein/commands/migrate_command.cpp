@@ -6,6 +6,7 @@
 #include <ostream>
 
 #include "events/base/nearest_word.h"
+#include "events/domain/stored_fields.h"
 #include "tools/skein/client/cluster_access.h"
 #include "tools/skein/flags/credentials.h"
 #include "tools/skein/flags/hidden_line.h"
@@ -66,7 +67,7 @@ Result<std::vector<MigrationStep>> make_plan(Session& session, const EngineListi
   if (to->is_manager) {
     const auto answer = all_of(access_of(session), control::CLUSTER);
     if (!answer) return answer.refusal();
-    for (const VolumeHome& home : answer->cluster().volumes())
+    for (const VolumeHome& home : singleton_in<Storage>(answer->cluster()).volumes())
       if (!home.node_id().empty()) choice.homes.emplace(home.volume(), home.service());
   }
   return plan_migration(from, *to, choice);

@@ -17,6 +17,7 @@
 #include "events/domain/backup.h"
 #include "events/domain/backup_scope.h"
 #include "events/domain/image_pins.h"
+#include "events/domain/stored_fields.h"
 #include "runtime/volumes/backup/cluster_backup.h"
 #include "runtime/volumes/backup/image_backups.h"
 #include "tools/skein/client/image_pull.h"
@@ -153,14 +154,15 @@ int restore_plain_volumes(Session& session, const control::Answer& state) {
   for (const ClusterVolume& each : state.volumes()) of_driver.insert(each.spec().name());
   std::set<std::pair<std::string, std::string>> ordered;  // volume and node
   int code = kDone;
-  for (const VolumeHome& home : state.cluster().volumes()) {
+  const auto storage = singleton_in<Storage>(state.cluster());
+  for (const VolumeHome& home : storage.volumes()) {
     const std::string& name = home.volume();
     VolumeBackup last = home.backup();
     if (home.has_restore()) last.set_id(home.restore().backup());
     if ((home.node_id().empty() && !home.has_restore()) || of_driver.contains(name)) continue;
     const auto spec = specs.find(home.service());
     Command command;
-    const bool is_in_run = last.run() == state.cluster().backup().run() || home.has_restore();
+    const bool is_in_run = last.run() == storage.backup().run() || home.has_restore();
     if (!is_in_run && (spec == specs.end() || backup::skips_volume(*spec->second, name))) {
       command.mutable_release_volume()->set_volume(name);
       command.mutable_release_volume()->set_service(home.service());

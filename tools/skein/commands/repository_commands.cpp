@@ -11,6 +11,7 @@
 #include "events/domain/backup_scope.h"
 #include "events/domain/image_pins.h"
 #include "events/domain/settings.h"
+#include "events/domain/stored_fields.h"
 
 namespace skein::cli {
 namespace {
@@ -72,7 +73,7 @@ int back_up_now(Session& session) {
   for (;; session.console.pause(kBackupPollPause)) {
     const auto answer = ask_for_backup(session, control::CLUSTER);
     if (!answer) return session.fail(answer.refusal());
-    const BackupState& runs = answer->cluster().backup();
+    const BackupState runs = singleton_in<Storage>(answer->cluster()).backup();
     if (runs.run() < begun->index() || (runs.run() == begun->index() && runs.ended_at_ns() == 0)) continue;
     if (!runs.failure().empty()) return session.complain(printable("The backup failed: {}", runs.failure()));
     session.console.out << "The cluster, its volumes and its own images are backed up.\n";
@@ -84,23 +85,24 @@ int show_backup_status(Session& session) {
   const auto state = ask_at_once(session, control::CLUSTER);
   if (!state) return session.fail(state.refusal());
   const Cluster& cluster = state->cluster();
+  const auto storage = singleton_in<Storage>(cluster);
   if (!settings::is_on(cluster.spec(), settings::kBackupSecret))
     return session.complain("There is no repository for backups: the setting backup.secret is off.");
   const auto volumes = ask_at_once(session, control::VOLUMES);
   if (!volumes) return session.fail(volumes.refusal());
   Output& out = session.console.out;
   const WallTime now = session.console.now();
-  out << printable("Last success: {}\n", backup_time_text(cluster.backup().succeeded_at_ns()));
-  if (backup::is_running(cluster))
-    out << printable("Under way since: {}\n", backup_time_text(cluster.backup().begun_at_ns()));
-  const std::vector<std::string> problems = backup::problems(cluster, now);
+  out << printable("Last success: {}\n", backup_time_text(storage.backup().succeeded_at_ns()));
+  if (backup::is_running(storage.backup()))
+    out << printable("Under way since: {}\n", backup_time_text(storage.backup().begun_at_ns()));
+  const std::vector<std::string> problems = backup::problems(cluster, storage.backup(), now);
   for (const std::string& problem : problems) out << printable("Problem: {}\n", problem);
   Listing rows{{{"VOLUME", "Name"}, {"BACKUP", "ID"}, {"DATA OF", "DataAt"}, {"PROBLEM", "Problem"}}};
   for (const ClusterVolume& each : volumes->volumes())
     rows.add({each.spec().name(), each.backup().id().substr(0, 8), backup_time_text(each.backup().data_at_ns()),
-              backup::problem(cluster, each, now)});
+              backup::problem(cluster, storage.backup(), each, now)});
   std::set<std::pair<std::string, std::string>> plain;  // volume and node
-  for (const VolumeHome& home : cluster.volumes())
+  for (const VolumeHome& home : storage.volumes())
     if (!home.node_id().empty() && plain.emplace(home.volume(), home.node_id()).second)
       rows.add({home.volume(), home.backup().id().substr(0, 8), backup_time_text(home.backup().data_at_ns()),
                 home.backup().failure()});
@@ -113,7 +115,7 @@ void name_what_a_file_lacks(Session& session) {
   if (!state) return void(session.console.out << "It has no volumes and no images.\n");
   std::set<std::string> parts;
   for (const ClusterVolume& each : state->volumes()) parts.insert("volume " + each.spec().name());
-  for (const VolumeHome& home : state->cluster().volumes())
+  for (const VolumeHome& home : singleton_in<Storage>(state->cluster()).volumes())
     if (!home.node_id().empty()) parts.insert("volume " + home.volume());
   for (const Service& each : state->services()) {
     const ExactImage* pinned = image_pins::pinned(each.spec().task());

@@ -11,6 +11,7 @@
 #include "events/base/text_encoding.h"
 #include "events/domain/backup.h"
 #include "events/domain/settings.h"
+#include "events/domain/stored_fields.h"
 #include "events/domain/volume.h"
 #include "runtime/api/json/cluster_volume_json.h"
 #include "runtime/system/process.h"
@@ -79,12 +80,13 @@ void add_findings_of_volume(const ShownVolume& shown, const control::Answer& nod
 void add_backup_findings(const control::Answer& volumes, WallTime now, std::vector<Finding>& into) {
   constexpr const char* kConsequence = "A restore would lack the newest data.";
   const Cluster& cluster = volumes.cluster();
+  const BackupState runs = singleton_in<Storage>(cluster).backup();
   if (settings::is_on(cluster.spec(), settings::kBackupSecret))
     need_program("restic", "restic", "Backups that need this node fail.", into);
-  for (const std::string& problem : backup::problems(cluster, now))
+  for (const std::string& problem : backup::problems(cluster, runs, now))
     into.push_back({true, problem, kConsequence, "skein log tail --filter type=BackupEnded"});
   for (const ClusterVolume& state : volumes.volumes())
-    if (const std::string problem = backup::problem(cluster, state, now); !problem.empty())
+    if (const std::string problem = backup::problem(cluster, runs, state, now); !problem.empty())
       into.push_back({true, fmt::format("Volume {}: {}", state.spec().name(), problem), kConsequence,
                       "skein log tail --filter type=VolumeBackupEnded"});
 }
@@ -101,7 +103,8 @@ std::vector<Finding> volume_findings(Session& session) {
   const auto whole = all_of(access_of(session), control::CLUSTER);  // only this answer has the homes
   if (!nodes || !whole) return findings;
   const Cluster& cluster = whole->cluster();
-  if (nodes->nodes_size() > 1 && !cluster.volumes().empty() && settings::is_on(cluster.spec(), settings::kVolumesMove))
+  if (nodes->nodes_size() > 1 && !singleton_in<Storage>(cluster).volumes().empty() &&
+      settings::is_on(cluster.spec(), settings::kVolumesMove))
     need_program("rsync", "rsync", "Plain volumes cannot move to or from this node.", findings);
   if (volumes->volumes().empty()) return findings;
   const VolumeStatusList list = ask_volume_status(session);

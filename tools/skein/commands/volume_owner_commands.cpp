@@ -7,6 +7,7 @@
 #include <ostream>
 
 #include "events/domain/old_copies.h"
+#include "events/domain/stored_fields.h"
 #include "tools/skein/commands/cluster_state.h"
 #include "tools/skein/commands/volume_requests.h"
 #include "tools/skein/flags/typed_words.h"
@@ -32,7 +33,7 @@ int list_owners(Session& session, const ReadFlags& flags) {
                  {"LEFT BEHIND ON", "LeftBehindOn"},
                  {status.old_copies().empty() ? nullptr : "EXPIRES", "Expires"},
                  {nullptr, "NodeID"}}};
-    for (const VolumeHome& home : cluster.volumes())
+    for (const VolumeHome& home : singleton_in<Storage>(cluster).volumes())
       out.add({home.volume(), home.service(), home.hostname(), home.left_on() == home.hostname() ? "" : home.left_on(),
                "", home.node_id()});
     for (const OldVolumeCopy& copy : status.old_copies())

@@ -13,6 +13,7 @@
 #include "events/domain/spec/dependency.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/spec/ways_out.h"
+#include "events/domain/stored_fields.h"
 #include "events/domain/volume_snapshots.h"
 #include "tools/skein/compose/compose_service.h"
 #include "tools/skein/compose/stack_deployment.h"
@@ -188,7 +189,7 @@ Result<void> StackCloner::put_file(FileReference& reference, bool secret, const 
   const File* present = state_named(secret ? secrets_now_ : configs_now_, reference.name());
   if (present == nullptr) return skein::invalid(what + " was removed; create it again first");
   const std::string content = then != nullptr ? file_versions::content_of(*then, reference) : std::string{};
-  const bool is_kept = file_versions::can_pin(now_.cluster(), *present, content);
+  const bool is_kept = file_versions::can_pin(singleton_in<KeptContents>(now_.cluster()), *present, content);
   reference.set_id(present->id());
   reference.set_content(is_kept ? content : present->spec().payload());
   note(spec, "it shares " + what + " with the original" +
@@ -310,7 +311,7 @@ Result<void> StackCloner::add_service(const ServiceSpec& original) {
 Result<void> StackCloner::check_volume_names() const {
   std::set<std::string> taken;
   for (const ClusterVolume& each : now_.volumes()) taken.insert(each.spec().name());
-  for (const VolumeHome& home : now_.cluster().volumes()) taken.insert(home.volume());
+  for (const VolumeHome& home : singleton_in<Storage>(now_.cluster()).volumes()) taken.insert(home.volume());
   for (const Service& service : now_.services())
     for (const volume::Mounted& each : volume::mounted_by_all_slots(service.spec())) taken.insert(each.name);
   for (const ClonedVolume& each : clone_.volumes)

@@ -5,6 +5,7 @@
 
 #include "events/base/text_encoding.h"
 #include "events/domain/spec/owned_volumes.h"
+#include "events/domain/stored_fields.h"
 #include "events/domain/volume_homes.h"
 #include "tools/skein/migrate/cluster_objects.h"
 #include "tools/skein/migrate/engine_listing.h"
@@ -38,6 +39,7 @@ Result<void> become_owner_of_volumes(Session& session, const MigrationStep& serv
   const auto answer = all_of(access_of(session), control::CLUSTER);
   const auto state = session.client->node_state();
   if (!answer || !state) return answer ? state.refusal() : answer.refusal();
+  const auto storage = singleton_in<Storage>(answer->cluster());
   EngineClient engine = session.engine();
   for (const std::string& name : owned) {
     const bool writes = std::ranges::any_of(spec->task().container().mounts(), [&](const Mount& mount) {
@@ -46,8 +48,7 @@ Result<void> become_owner_of_volumes(Session& session, const MigrationStep& serv
     const auto is_followed = [&](const VolumeHome* home) {
       return !home->node_id().empty() && (home->service() == service.name ? !copied.contains(name) : !writes);
     };
-    if (std::ranges::any_of(volume_homes::of_volume(answer->cluster(), name), is_followed) ||
-        !has_plain_volume(engine, name))
+    if (std::ranges::any_of(volume_homes::of_volume(storage, name), is_followed) || !has_plain_volume(engine, name))
       continue;
     Command command;
     command.mutable_release_volume()->set_volume(name);

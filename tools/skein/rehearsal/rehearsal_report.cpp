@@ -75,7 +75,7 @@ RehearsalPicture take_picture(const ReadCopy& read) {
   RehearsalPicture picture;
   read([&](const View& view) {
     picture.index = view.index();
-    picture.cluster = view.cluster();
+    picture.storage = view.storage();
     for (const Object& each : view.objects(Aggregate::volume)) picture.volumes[each.id()] = each.as<ClusterVolume>();
     for (const TaskPtr& task : view.tasks()) {
       if (!is_runnable_desired(task->desired())) continue;
@@ -132,8 +132,8 @@ RehearsalEffects effects_between(RehearsalPicture before, RehearsalPicture after
     if (const std::size_t ran = count_lacking(tasks, before.completed[name]); ran > 0) effects.tasks[name].start += ran;
   effects.waiting = std::move(after.waiting);
   compare_routes(before, after, effects);
-  for (const VolumeHome& was : before.cluster->volumes()) {
-    const VolumeHome* now = volume_homes::find(*after.cluster, {was.volume(), was.service()});
+  for (const VolumeHome& was : before.storage->volumes()) {
+    const VolumeHome* now = volume_homes::find(*after.storage, {was.volume(), was.service()});
     if (was.node_id().empty() || now == nullptr || now->node_id() == was.node_id()) continue;
     if (now->node_id().empty() || now->left_on() == was.hostname())
       effects.left_behind.push_back(was);

@@ -17,7 +17,7 @@ namespace skein::cli {
 // Keys are the names of services.
 struct RehearsalPicture {
   LogIndex index;
-  ClusterPtr cluster;
+  StoragePtr storage;
   std::map<std::string, StatePtr<ClusterVolume>> volumes;      // by id
   std::map<std::string, std::set<std::string>> running;        // task ids
   std::map<std::string, std::set<std::string>> completed;      // the same of jobs, but not of cron jobs

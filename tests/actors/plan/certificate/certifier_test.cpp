@@ -45,13 +45,13 @@ TEST_F(CertifierTest, TheClusterSignsInOneRecordAndKeepsItValidBeyondItsRoot) {
   const std::uint64_t before = view.index().value();
   pass(0);
   EXPECT_EQ(view.index().value(), before + 1);
-  const std::string first_root = view.cluster()->http_authority().root_key_payload();
+  const std::string first_root = view.route_authority()->http_authority().root_key_payload();
   for (int days = 0; days < 1500; days += 10) {
     pass(10 * kDay);
     ASSERT_GE(certificate(kShop)->facts().not_after_ns(), now.ns + 30 * kDay);
-    ASSERT_LE(certificate(kShop)->facts().not_after_ns(), view.cluster()->http_authority().root_not_after_ns());
+    ASSERT_LE(certificate(kShop)->facts().not_after_ns(), view.route_authority()->http_authority().root_not_after_ns());
   }
-  EXPECT_NE(view.cluster()->http_authority().root_key_payload(), first_root);
+  EXPECT_NE(view.route_authority()->http_authority().root_key_payload(), first_root);
   EXPECT_EQ(unused_payloads(), 0U);
   EXPECT_TRUE(authority.calls.empty());
 }
