@@ -5,7 +5,7 @@ from typing import Iterator
 from tree import Tree, Violation
 
 AGGREGATE_CHECKLIST = "docs/dev/checklists/add-an-aggregate.md"
-AGGREGATE_FILES_MAX = 20
+AGGREGATE_FILES_MAX = 13
 PRODUCT = ("events/", "actors/", "runtime/", "tools/skein/")
 # Code that names the config aggregate, its events or its commands. A new aggregate would need such a line, too.
 NAMES_CONFIGS = re.compile(

@@ -26,6 +26,6 @@ class ChecklistRulesTest(unittest.TestCase):
                  "runtime/b.cpp": "// Aggregate::config\nif (event.has_config_created()) f();\n"}
         self.assertEqual(self.found(files), [("runtime/b.cpp", 2)])
 
-    def test_the_checklist_has_at_most_twenty_files(self):
-        self.assertEqual(self.found({AGGREGATE_CHECKLIST: "| `events/a.cpp` | x |\n" * 20}), [])
-        self.assertEqual(self.found({AGGREGATE_CHECKLIST: "| `events/a.cpp` | x |\n" * 21}), [(AGGREGATE_CHECKLIST, 1)])
+    def test_the_checklist_has_at_most_thirteen_files(self):
+        self.assertEqual(self.found({AGGREGATE_CHECKLIST: "| `events/a.cpp` | x |\n" * 13}), [])
+        self.assertEqual(self.found({AGGREGATE_CHECKLIST: "| `events/a.cpp` | x |\n" * 14}), [(AGGREGATE_CHECKLIST, 1)])
