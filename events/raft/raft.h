@@ -10,8 +10,8 @@
 // A forced new cluster (Config::alone) begins an epoch of its own (epoch.h). Peers of earlier ones are told of it, and
 // take part in nothing from then on; their host puts the log aside.
 //
-// Invariants (invariants.h checks them): applied <= commit <= last; commit, term never fall; one vote a term; a leader
-// never cuts its own log. The machine trusts its peers' honesty (mutual TLS), not their timing.
+// Invariants (the simulation checks them): applied <= commit <= last; commit, term never fall; one vote a term; a
+// leader never cuts its own log. The machine trusts its peers' honesty (mutual TLS), not their timing.
 // Source: D. Ongaro, "Consensus: Bridging Theory and Practice" (2014); section numbers in comments are the thesis's,
 // "paper" those of the Raft paper. Design and departures: docs/dev/design/raft.md.
 // Threads: none; one owner. Errors: bad input is a Refusal and changes nothing; a broken invariant CHECKs.

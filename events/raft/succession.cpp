@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "events/base/check.h"
-
 namespace skein::raft {
 
 Succession Succession::parse(const std::string& membership) {

@@ -5,8 +5,6 @@
 #include <set>
 #include <utility>
 
-#include "events/base/check.h"
-
 namespace skein {
 namespace {
 

@@ -4,7 +4,6 @@
 #include <optional>
 #include <span>
 
-#include "events/base/check.h"
 #include "events/domain/erased_values.h"
 #include "events/proto/history.pb.h"
 

@@ -7,7 +7,6 @@
 #include <string>
 #include <utility>
 
-#include "events/base/check.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/erased_values.h"
 #include "events/domain/value_fields.h"

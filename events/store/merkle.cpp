@@ -5,8 +5,6 @@
 #include <cstring>
 #include <utility>
 
-#include "events/base/check.h"
-
 namespace skein {
 
 std::optional<Digest> digest_of(std::string_view bytes) {

@@ -6,7 +6,6 @@
 #include <cerrno>
 #include <system_error>
 
-#include "events/base/check.h"
 #include "events/store/chain.h"
 #include "events/store/lmdb/lmdb_codec.h"
 

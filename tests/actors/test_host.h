@@ -14,13 +14,13 @@
 #include "actors/agent/agent_actor.h"
 #include "actors/agent/mesh_actor.h"
 #include "actors/manager/manager_actors.h"
-#include "events/store/faulty_log.h"
 #include "tests/actors/test_disk.h"
 #include "tests/actors/test_role.h"
 #include "tests/support/actor_fixture.h"
 #include "tests/support/fake_executor.h"
 #include "tests/support/fake_net.h"
 #include "tests/support/fake_plane.h"
+#include "tests/support/faulty_log/faulty_log.h"
 
 namespace skein {
 class VolumeStore;

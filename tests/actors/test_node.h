@@ -19,10 +19,10 @@
 #include "actors/manager/log_disk.h"
 #include "actors/manager/view_actor.h"
 #include "events/raft/log_reader.h"
-#include "events/store/faulty_log.h"
 #include "tests/support/actor_fixture.h"
 #include "tests/support/fake_executor.h"
 #include "tests/support/fake_plane.h"
+#include "tests/support/faulty_log/faulty_log.h"
 
 namespace skein::test {
 

@@ -16,10 +16,10 @@
 #include <utility>
 #include <vector>
 
-#include "events/raft/invariants.h"
 #include "tests/sim/fault_table.h"
 #include "tests/sim/history.h"
 #include "tests/sim/host.h"
+#include "tests/sim/invariants.h"
 #include "tests/sim/timeline.h"
 
 namespace skein::sim {

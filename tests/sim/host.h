@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "events/raft/raft.h"
-#include "events/store/faulty_log.h"
 #include "tests/sim/registers.h"
+#include "tests/support/faulty_log/faulty_log.h"
 
 namespace skein::sim {
 

@@ -1,1 +1,1 @@
-skein_test(raft_test DEPS skein_raft skein_store TIMEOUT 120)
+skein_test(raft_test DEPS skein_sim TIMEOUT 120)

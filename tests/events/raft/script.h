@@ -17,8 +17,8 @@
 #include <utility>
 #include <vector>
 
-#include "events/raft/invariants.h"
 #include "tests/events/raft/machine.h"
+#include "tests/sim/invariants.h"
 
 namespace skein::raft {
 

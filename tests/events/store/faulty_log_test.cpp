@@ -1,5 +1,5 @@
 // FaultyLog fails as it says, and only then.
-#include "events/store/faulty_log.h"
+#include "tests/support/faulty_log/faulty_log.h"
 
 #include <gtest/gtest.h>
 

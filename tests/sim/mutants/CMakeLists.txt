@@ -15,7 +15,7 @@ list(FILTER others EXCLUDE REGEX "_test\\.cpp$")
 list(REMOVE_ITEM others ${sound})
 skein_batches(others mutants_others ${others})
 
-skein_test(mutants_test DEPS skein_store TIMEOUT 600)
+skein_test(mutants_test DEPS skein_faulty_log TIMEOUT 600)
 set(by_hand ${PROJECT_SOURCE_DIR}/tests/events/raft)
 target_sources(mutants_test PRIVATE ${broken} ${others} ${CMAKE_CURRENT_BINARY_DIR}/mutants.inc
                ${by_hand}/machine.cpp ${by_hand}/paper_test.cpp ${by_hand}/single_voter_test.cpp)

@@ -1,4 +1,4 @@
-#include "events/store/faulty_log.h"
+#include "tests/support/faulty_log/faulty_log.h"
 
 #include <algorithm>
 #include <utility>

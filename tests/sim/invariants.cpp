@@ -1,4 +1,4 @@
-#include "events/raft/invariants.h"
+#include "tests/sim/invariants.h"
 
 #include <algorithm>
 #include <vector>

@@ -1,0 +1,1 @@
+skein_library(skein_faulty_log DEPS skein_store)
