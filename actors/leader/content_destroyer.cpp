@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <caf/send.hpp>
 #include <map>
-#include <memory>
 #include <utility>
 
 #include "actors/base/aggregate_writer.h"

@@ -70,4 +70,10 @@ Result<WallTime> parse_rfc3339(std::string_view text) {
   return WallTime{std::clamp(seconds, -kSecondsMax, kSecondsMax) * kNanos + fraction};
 }
 
+std::optional<std::int64_t> seconds_of_http_date(const std::string& text) {
+  std::tm parts{};
+  if (::strptime(text.c_str(), "%a, %d %b %Y %H:%M:%S GMT", &parts) == nullptr) return std::nullopt;
+  return ::timegm(&parts);
+}
+
 }  // namespace skein

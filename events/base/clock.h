@@ -2,6 +2,7 @@
 // get times as arguments. Durations inside actors come from the actor system's own clock (virtual in tests).
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -29,5 +30,7 @@ class Clock {
 std::string rfc3339(WallTime time);
 // Accepts RFC 3339 with or without a fraction, with Z or an offset.
 Result<WallTime> parse_rfc3339(std::string_view text);
+// "Sun, 06 Nov 1994 08:49:37 GMT" as seconds since the Unix epoch.
+std::optional<std::int64_t> seconds_of_http_date(const std::string& text);
 
 }  // namespace skein

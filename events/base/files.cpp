@@ -6,6 +6,7 @@
 #include <array>
 #include <cerrno>
 #include <cstdio>
+#include <filesystem>
 #include <system_error>
 
 #include "events/base/unique_fd.h"
@@ -64,6 +65,18 @@ Result<void> replace_file(const std::string& path, std::string_view content, Flu
   if (flush != Flush::none && ::fsync(fd.get()) != 0) return file_fault("flush", draft);
   if (std::rename(draft.c_str(), path.c_str()) != 0) return file_fault("replace", path);
   return flush == Flush::all ? flush_folder_of(path) : Result<void>{};
+}
+
+Result<void> flush_file_system(const std::string& folder) {
+  const UniqueFd fd{::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  return fd && ::syncfs(fd.get()) == 0 ? Result<void>{} : file_fault("flush", folder);
+}
+
+bool path_exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
+
+void discard_path(const std::string& path) {
+  std::error_code ignored;
+  std::filesystem::remove_all(path, ignored);
 }
 
 }  // namespace skein

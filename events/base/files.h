@@ -25,5 +25,9 @@ enum class Flush : unsigned char { none, content, all };
 Result<void> replace_file(const std::string& path, std::string_view content, Flush flush = Flush::all);
 // Only after this does the creation, renaming or removal of `path` survive a power cut.
 Result<void> flush_folder_of(const std::string& path);
+Result<void> flush_file_system(const std::string& folder);  // all of the one that has this folder
+
+bool path_exists(const std::string& path);   // follows links; false also if that cannot be found out
+void discard_path(const std::string& path);  // removes a file or a whole folder, as far as it can
 
 }  // namespace skein

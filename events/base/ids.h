@@ -26,14 +26,8 @@ class Id {
   std::string text_;
 };
 
-using ClusterId = Id<struct ClusterTag>;
 using NodeId = Id<struct NodeTag>;
-using ServiceId = Id<struct ServiceTag>;
 using TaskId = Id<struct TaskTag>;
-using NetworkId = Id<struct NetworkTag>;
-using SecretId = Id<struct SecretTag>;
-using ConfigId = Id<struct ConfigTag>;
-using CommandId = Id<struct CommandTag>;
 
 // A number with a meaning. Arithmetic is spelled out: next(i), i.value().
 template <class Tag>

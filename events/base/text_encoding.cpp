@@ -106,6 +106,13 @@ std::string bounded_text(std::string_view text, std::size_t size_max) {
   return out;
 }
 
+void append_utf8(std::uint32_t code, std::string& out) {
+  const unsigned following = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+  const unsigned first_bits = following == 0 ? 0 : 0xff80U >> following;
+  out += static_cast<char>((first_bits | code >> (6 * following)) & 0xffU);
+  for (unsigned n = following; n-- > 0;) out += static_cast<char>(0x80U | (code >> (6 * n) & 0x3fU));
+}
+
 std::string percent_encode(std::string_view text, std::string_view kept) {
   constexpr std::string_view kUnreserved = "-._~";
   std::string out;

@@ -10,6 +10,8 @@
 #include <fstream>
 #include <iterator>
 
+#include "events/base/text_encoding.h"
+
 namespace skein {
 namespace {
 
@@ -41,15 +43,6 @@ std::size_t first_wrong(std::string_view text) {
   return at;
 }
 
-void append(std::uint32_t code, std::string& out) {
-  const auto put = [&out](std::uint32_t byte) { out += static_cast<char>(byte); };
-  const auto tail = [&](int shift) { put(0x80U | (code >> shift & 0x3FU)); };
-  if (code < 0x80) return put(code);
-  if (code < 0x800) return put(0xC0U | code >> 6), tail(0);
-  if (code < 0x10000) return put(0xE0U | code >> 12), tail(6), tail(0);
-  put(0xF0U | code >> 18), tail(12), tail(6), tail(0);
-}
-
 Result<std::string> from_utf16(std::string_view bytes, bool big_endian) {
   const Refusal cut{Errc::invalid, "the UTF-16 text is damaged; save the file as UTF-8"};
   if (bytes.size() % 2 != 0) return cut;
@@ -65,7 +58,7 @@ Result<std::string> from_utf16(std::string_view bytes, bool big_endian) {
       if (second < 0xDC00 || second >= 0xE000) return cut;
       code = 0x10000 + ((code - 0xD800) << 10) + (second - 0xDC00);
     }
-    append(code, out);
+    append_utf8(code, out);
   }
   return out;
 }

@@ -1,8 +1,8 @@
 #include "events/proof/checkpoint.h"
 
-#include <charconv>
 #include <optional>
 
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 
 namespace skein {
@@ -18,10 +18,8 @@ std::optional<std::string_view> take_line(std::string_view& text) {
 }
 
 std::optional<std::uint64_t> tree_size(std::string_view digits) {
-  std::uint64_t size = 0;
-  const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), size);
-  const bool whole = error == std::errc{} && end == digits.data() + digits.size();
-  return whole && std::to_string(size) == digits ? std::optional{size} : std::nullopt;
+  const auto size = parse_number<std::uint64_t>(digits);
+  return size && std::to_string(*size) == digits ? size : std::nullopt;
 }
 
 }  // namespace

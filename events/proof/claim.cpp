@@ -8,7 +8,6 @@
 #include <set>
 #include <string>
 
-#include "events/base/check.h"
 #include "events/store/hidden_values.h"
 
 namespace skein {

@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <array>
 
-#include "events/base/check.h"
 #include "events/base/text_encoding.h"
 #include "events/store/chain.h"
 

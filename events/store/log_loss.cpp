@@ -3,6 +3,8 @@
 #include <filesystem>
 #include <string>
 
+#include "events/base/files.h"
+
 namespace skein {
 namespace {
 
@@ -21,11 +23,6 @@ Refusal lost(const LmdbLog::Options& options, const std::string& what, bool usab
     text += "; or, only if all other managers are lost, remove " + position +
             " only, start skeind, and run \"docker swarm init --force-new-cluster\": the missing records stay lost";
   return {Errc::fault, text};
-}
-
-bool is_there(const fs::path& path) {
-  std::error_code unknown;
-  return fs::exists(path, unknown);
 }
 
 bool has_content(const fs::path& file) {
@@ -59,9 +56,9 @@ Result<void> check_log_is_there(const LmdbLog::Options& options, const std::opti
                 true);
   if (has_content(folder / "data.mdb")) return {};
   // data.mdb is created before the other files, so if any of them exists, it was there.
-  const bool was_there = known || is_there(folder / "payload.keys") || is_there(folder / "journal");
+  const bool was_there = known || path_exists(folder / "payload.keys") || path_exists(folder / "journal");
   if (!was_there) return {};
-  return lost(options, is_there(folder) ? "is lost: its file data.mdb is missing" : "is lost: the folder is missing",
+  return lost(options, path_exists(folder) ? "is lost: its file data.mdb is missing" : "is lost: the folder is missing",
               false);
 }
 

@@ -2,9 +2,9 @@
 
 #include <arpa/inet.h>
 
-#include <fstream>
 #include <sstream>
 
+#include "events/base/files.h"
 #include "netmesh/plan/address_bytes.h"
 
 namespace skein::mesh {
@@ -41,10 +41,6 @@ std::set<PortKey> sctp_listeners_in(const std::string& table) {
   return held;
 }
 
-std::set<PortKey> sctp_listeners() {
-  std::ostringstream table;
-  if (std::ifstream file{"/proc/thread-self/net/sctp/eps"}) table << file.rdbuf();
-  return sctp_listeners_in(table.str());
-}
+std::set<PortKey> sctp_listeners() { return sctp_listeners_in(read_text("/proc/thread-self/net/sctp/eps")); }
 
 }  // namespace skein::mesh

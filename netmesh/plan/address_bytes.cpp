@@ -2,8 +2,6 @@
 
 #include <arpa/inet.h>
 
-#include "events/base/check.h"
-
 namespace skein::mesh {
 
 std::string network_order(Ipv4 address) {

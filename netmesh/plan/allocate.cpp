@@ -3,16 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <optional>
 #include <set>
 #include <utility>
 
 #include "actors/plan/network/swarm_networks.h"
+#include "events/base/text.h"
 #include "netmesh/plan/egress_overlap.h"
 #include "netmesh/plan/interfaces.h"
-#include "netmesh/plan/names.h"
 
 namespace skein::mesh {
 namespace {
@@ -23,13 +22,12 @@ bool is_host(const PortConfig& port) { return port.publish_mode() == PortConfig:
 
 // A port of `docker run` has a range to choose from in place of a name: "8000-8010".
 std::optional<std::pair<std::uint32_t, std::uint32_t>> choice_of(const PortConfig& port) {
-  std::uint32_t first = 0, last = 0;
-  const char* const end = port.name().data() + port.name().size();
-  const auto dash = std::from_chars(port.name().data(), end, first);
-  if (dash.ec != std::errc{} || dash.ptr == end || *dash.ptr != '-') return std::nullopt;
-  const auto done = std::from_chars(dash.ptr + 1, end, last);
-  if (done.ec != std::errc{} || done.ptr != end || !is_port(first) || !is_port(last)) return std::nullopt;
-  return std::pair{first, last};
+  const std::string_view name = port.name();
+  const std::size_t dash = name.find('-');
+  if (dash == name.npos) return std::nullopt;
+  const auto first = parse_number<std::uint32_t>(name.substr(0, dash)),
+             last = parse_number<std::uint32_t>(name.substr(dash + 1));
+  return first && last && is_port(*first) && is_port(*last) ? std::optional{std::pair{*first, *last}} : std::nullopt;
 }
 
 class Allocating {

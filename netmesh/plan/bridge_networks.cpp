@@ -3,9 +3,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <span>
 
+#include "events/base/text.h"
 #include "netmesh/plan/address_bytes.h"
 #include "netmesh/plan/interfaces.h"
 #include "netmesh/plan/names.h"
@@ -33,9 +33,7 @@ bool is_on(const Network& network, std::string_view key) {
 }
 
 std::uint32_t own_mtu(const Network& network) {
-  const std::string value = option(network, "com.docker.network.driver.mtu", "");
-  std::uint32_t mtu = 0;
-  std::from_chars(value.data(), value.data() + value.size(), mtu);
+  const auto mtu = leading_number<std::uint32_t>(option(network, "com.docker.network.driver.mtu", ""));
   if (mtu >= kMtuMin) return mtu;
   return is_bridge(network) ? 1500 : 0;
 }

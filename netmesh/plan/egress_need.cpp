@@ -2,10 +2,8 @@
 
 #include <algorithm>
 
-#include "actors/plan/network/swarm_networks.h"
 #include "netmesh/plan/allocate.h"
 #include "netmesh/plan/bridge_networks.h"
-#include "netmesh/plan/interfaces.h"
 
 namespace skein::mesh {
 

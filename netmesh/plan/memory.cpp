@@ -6,11 +6,8 @@
 
 #include <cerrno>
 #include <cstring>
-#include <filesystem>
-#include <fstream>
 #include <nlohmann/json.hpp>
 #include <optional>
-#include <sstream>
 
 #include "events/base/files.h"
 
@@ -97,12 +94,10 @@ Result<Memory> decode_memory(const std::string& text) {
 }
 
 Result<Memory> load_memory(const std::string& path) {
-  std::ifstream in{path, std::ios::binary};
-  if (!in && !std::filesystem::exists(path)) return Memory{};
-  std::ostringstream content;
-  content << in.rdbuf();
-  if (!in) return Refusal{Errc::fault, fmt::format("cannot read {}", path)};
-  auto memory = decode_memory(content.str());
+  const std::optional<std::string> content = read_file(path);
+  if (!content && errno == ENOENT) return Memory{};
+  if (!content) return Refusal{Errc::fault, fmt::format("cannot read {}", path)};
+  auto memory = decode_memory(*content);
   if (!memory) return Refusal{Errc::fault, fmt::format("{} is damaged: {}", path, memory.refusal().text)};
   return memory;
 }

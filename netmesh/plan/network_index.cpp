@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <string_view>
 #include <unordered_map>
 
+#include "events/base/text.h"
 #include "netmesh/plan/address_bytes.h"
 #include "netmesh/plan/esp_keys.h"
 
@@ -25,9 +25,7 @@ bool is_encrypted(const Network& network) {
 std::uint32_t mtu_of(const Network& network) {
   std::uint32_t mtu = kDefaultMtu;
   for (const Label& option : network.spec().driver_options()) {
-    if (option.key() != "com.docker.network.driver.mtu") continue;
-    const std::string& value = option.value();
-    std::from_chars(value.data(), value.data() + value.size(), mtu);
+    if (option.key() == "com.docker.network.driver.mtu") mtu = leading_number(option.value(), mtu);
   }
   const std::uint32_t inside = std::max(mtu, kLeastMtu + kVxlanBytes) - kVxlanBytes;
   return is_encrypted(network) ? (inside - kSealBytes) / 4 * 4 : inside;

@@ -1,6 +1,6 @@
 #include "netmesh/plan/sysctl_name.h"
 
-#include <sstream>
+#include "events/base/text.h"
 
 namespace skein::mesh {
 
@@ -8,11 +8,6 @@ bool is_network_sysctl(const std::string& key) {
   return key.starts_with("net.") && key.find('/') == std::string::npos && key.find("..") == std::string::npos;
 }
 
-std::string single_spaced(const std::string& value) {
-  std::istringstream in{value};
-  std::string out;
-  for (std::string word; in >> word;) out += (out.empty() ? "" : " ") + word;
-  return out;
-}
+std::string single_spaced(const std::string& value) { return join_text(split_items(value, kAsciiSpaces), " "); }
 
 }  // namespace skein::mesh

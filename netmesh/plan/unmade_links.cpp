@@ -4,7 +4,6 @@
 #include <map>
 #include <utility>
 
-#include "actors/plan/network/swarm_networks.h"
 #include "netmesh/plan/interfaces.h"
 #include "netmesh/plan/names.h"
 

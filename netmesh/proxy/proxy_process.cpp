@@ -14,9 +14,9 @@
 #include <chrono>
 #include <csignal>
 #include <cstring>
-#include <filesystem>
 #include <thread>
 
+#include "events/base/files.h"
 #include "netmesh/proxy/proxy_server.h"
 
 namespace skein::mesh {
@@ -165,8 +165,7 @@ std::string proxy_program_id(const std::string& resolv_conf) {
 void end_proxy_processes(const std::string& folder) {
   const UniqueFd lock{::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (!lock) return;
-  std::error_code ignored;
-  std::filesystem::remove_all(folder, ignored);
+  discard_path(folder);
   for (int check = 0; check < kEndChecks && ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0; ++check)
     std::this_thread::sleep_for(kEndCheckPause);
 }

@@ -1,7 +1,5 @@
 #include "netmesh/relay/port_relay.h"
 
-#include <utility>
-
 #include "netmesh/relay/relay_socket.h"
 
 namespace skein::mesh {

@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "events/base/text.h"
 #include "events/base/text_file.h"
 #include "runtime/input/json_text.h"
 
@@ -39,12 +40,6 @@ std::optional<std::vector<std::string>> texts_in(const RuleJson& value) {
   if (!value.is_array() || !std::ranges::all_of(value, [](const RuleJson& each) { return each.is_string(); }))
     return std::nullopt;
   return value.get<std::vector<std::string>>();
-}
-
-std::string known_words(AccessRules::Words words) {
-  std::string all;
-  for (const std::string_view action : words) all += (all.empty() ? "" : ", ") + std::string{action};
-  return all;
 }
 
 std::optional<gid_t> group_id_of(const std::string& name) {
@@ -100,7 +95,7 @@ Result<AccessRules::Rule> AccessRules::parse_rule(const RuleJson& from, std::siz
   if (rule.users.empty()) rule.users = {"*"};
   for (const std::string& pattern : rule.deny)
     if (std::ranges::none_of(words, [&](std::string_view action) { return is_meant(pattern, action); }))
-      return wrong("unknown command \"" + pattern + "\"; known are " + known_words(words));
+      return wrong("unknown command \"" + pattern + "\"; known are " + join_text(words, ", "));
   return rule;
 }
 

@@ -2,14 +2,11 @@
 
 #include <google/protobuf/reflection.h>
 
-#include <algorithm>
-
 #include "events/domain/kept_contents.h"
 #include "runtime/access/widening_options.h"
 #include "runtime/api/handlers/handlers.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/api/remote/remote_calls.h"
-#include "runtime/containers/standalone_containers.h"
 
 namespace skein {
 namespace {

@@ -1,7 +1,6 @@
 #include "runtime/access/peeked_body.h"
 
 #include <fmt/format.h>
-#include <algorithm>
 #include <array>
 
 namespace skein {

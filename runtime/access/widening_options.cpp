@@ -5,7 +5,6 @@
 
 #include "runtime/containers/oci/masked_paths.h"
 #include "runtime/containers/oci/run_options.h"
-#include "runtime/containers/standalone_containers.h"
 #include "runtime/containers/standalone_spec.h"
 
 namespace skein {

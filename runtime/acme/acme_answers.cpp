@@ -1,11 +1,10 @@
 #include "runtime/acme/acme_answers.h"
 
 #include <algorithm>
-#include <charconv>
-#include <ctime>
 #include <optional>
 
 #include "events/base/ascii.h"
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 #include "runtime/acme/jws.h"
 #include "runtime/input/json_text.h"
@@ -67,8 +66,7 @@ bool is_https_url(std::string_view text) {
 }
 
 bool is_base64url(std::string_view text) {
-  return !text.empty() && text.size() <= 512 &&
-         std::ranges::all_of(text, [](char c) { return is_alphanumeric(c) || c == '-' || c == '_'; });
+  return !text.empty() && text.size() <= 512 && is_alphanumeric_or(text, "-_");
 }
 
 std::string one_line(std::string_view text) {
@@ -161,13 +159,8 @@ AcmeError read_error(std::string_view body, int status) {
 }
 
 std::int64_t read_retry_after(const std::string& header, WallTime now) {
-  std::int64_t seconds = 0;
-  const char* const end = header.data() + header.size();
-  if (std::from_chars(header.data(), end, seconds).ptr != end) {
-    std::tm parts{};
-    if (::strptime(header.c_str(), "%a, %d %b %Y %H:%M:%S GMT", &parts) == nullptr) return 0;
-    seconds = ::timegm(&parts) - now.ns / kSecondNs;
-  }
+  const std::optional<std::int64_t> date = seconds_of_http_date(header);
+  const std::int64_t seconds = date ? *date - now.ns / kSecondNs : parse_number<std::int64_t>(header).value_or(0);
   return std::clamp<std::int64_t>(seconds, 0, kRetrySecondsMax) * kSecondNs;
 }
 

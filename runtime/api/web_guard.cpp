@@ -1,7 +1,5 @@
 #include "runtime/api/web_guard.h"
 
-#include <algorithm>
-#include <cctype>
 #include <string>
 #include <string_view>
 

@@ -1,11 +1,11 @@
 #include "runtime/build/build_plan.h"
 
 #include <algorithm>
-#include <charconv>
 #include <iterator>
 #include <utility>
 
 #include "events/base/ascii.h"
+#include "events/base/text.h"
 #include "runtime/build/run_mount.h"
 #include "runtime/images/manifest.h"
 
@@ -14,13 +14,6 @@ namespace {
 
 Refusal at_line(const Instruction& one, const Refusal& why) {
   return {why.code, "Dockerfile line " + std::to_string(one.line) + ": " + why.text};
-}
-
-std::optional<std::size_t> stage_number(const std::string& text) {
-  std::size_t number = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (read.ec != std::errc{} || read.ptr != text.data() + text.size()) return std::nullopt;
-  return number;
 }
 
 void put_platform(const std::string& prefix, const images::Platform& platform, Variables& into) {
@@ -121,7 +114,7 @@ Result<Variables> declared_arguments(const Instruction& one, const Variables& gi
 }
 
 Result<std::optional<std::size_t>> BuildPlan::stage_named(const std::string& from, std::size_t user) const {
-  std::optional<std::size_t> found = stage_number(from);
+  std::optional<std::size_t> found = parse_number<std::size_t>(from);
   const auto same = named.equal_range(lower_case(from));
   for (auto each = same.first; each != same.second && (!found || each->second < user); ++each) found = each->second;
   if (!found || *found < user) return found;

@@ -3,9 +3,10 @@
 #include <sys/stat.h>
 
 #include <array>
-#include <charconv>
 #include <sstream>
 #include <string_view>
+
+#include "events/base/text.h"
 
 namespace skein::build {
 namespace {
@@ -41,9 +42,7 @@ Result<ModeChange> ModeChange::parse(const std::string& text) {
   if (text.empty()) return change;
   if (text.size() > kModeBytesMax)
     return invalid("the chmod parameter is too long: the limit is " + std::to_string(kModeBytesMax) + " bytes");
-  mode_t octal = 0;
-  const auto read = std::from_chars(text.data(), text.data() + text.size(), octal, 8);
-  if (read.ec == std::errc{} && read.ptr == text.data() + text.size() && octal <= kAllModeBits) {
+  if (const mode_t octal = parse_number<mode_t>(text, 8).value_or(~mode_t{0}); octal <= kAllModeBits) {
     change.actions_.push_back({kAllModeBits, '=', octal});
     change.folder_mode_ = octal & 0755U;
     return change;

@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "events/base/ascii.h"
+#include "events/base/clock.h"
 #include "events/base/text_encoding.h"
 #include "runtime/build/file_listing.h"
 #include "runtime/containers/files/root_fs.h"
@@ -32,9 +33,9 @@ constexpr const char* kGitLoginFile = ".git-credentials";
 
 // Parses the usual form of an HTTP-date (RFC 9110).
 void set_http_time(int file, const std::string& http_date) {
-  std::tm parts = {};
-  if (::strptime(http_date.c_str(), "%a, %d %b %Y %H:%M:%S GMT", &parts) == nullptr) return;
-  const timespec time{::timegm(&parts), 0};
+  const std::optional<std::int64_t> seconds = seconds_of_http_date(http_date);
+  if (!seconds) return;
+  const timespec time{*seconds, 0};
   const std::array<timespec, 2> times{time, time};
   ::futimens(file, times.data());
 }

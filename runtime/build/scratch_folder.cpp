@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <filesystem>
 
+#include "events/base/files.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/images/store/files.h"
 
@@ -18,8 +18,7 @@ Result<ScratchFolder> ScratchFolder::make(std::string path) {
 }
 
 ScratchFolder::~ScratchFolder() {
-  std::error_code ignored;
-  if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
+  if (!path_.empty()) discard_path(path_);
 }
 
 Result<std::string> ScratchFolder::add_folder(const std::string& name, mode_t mode, images::Owner owner) const {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "events/base/ascii.h"
-#include "runtime/catalog/catalog_json.h"
 
 namespace skein::catalog {
 namespace {

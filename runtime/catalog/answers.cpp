@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <ranges>
 #include <string_view>
 
+#include "events/base/text.h"
 #include "runtime/catalog/answer_parts.h"
 #include "runtime/catalog/catalog_json.h"
 
@@ -70,12 +72,6 @@ CatalogAnswer not_allowed(const std::string& method) {
   return out;
 }
 
-std::string joined(const std::vector<std::string>& segments, std::size_t from) {
-  std::string text;
-  for (std::size_t i = from; i < segments.size(); ++i) text += (text.empty() ? "" : "/") + segments[i];
-  return text;
-}
-
 // Checks the parameters that all endpoints share. nullopt: they are valid.
 std::optional<CatalogAnswer> refuse_parameters(const Asked& asked) {
   const Query& query = asked.query();
@@ -113,10 +109,10 @@ CatalogAnswer answer(const CatalogState& state, const Request& request, const Ow
   if (segments.empty() || segments.front() == "ui")
     return text_answer(200,
                        "Skein's catalog of published ports: read /v1/catalog/services, or use a client for Consul.\n");
-  const std::string path = joined(segments, 1);
+  const std::string path = join_text(segments | std::views::drop(1), "/");
   Asked asked{state, request, own};
   if (segments.front() == "v1" && (path == "kv" || path.starts_with("kv/"))) {
-    asked.name = joined(segments, 2);
+    asked.name = join_text(segments | std::views::drop(2), "/");
     return answer_keys(asked);
   }
   const bool is_write = segments.front() == "v1" && !is_read(request.method) && request.method != "OPTIONS" &&

@@ -1,4 +1,3 @@
-#include <algorithm>
 #include <set>
 
 #include "runtime/catalog/answer_parts.h"

@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <span>
 #include <string_view>
 #include <vector>
 
 #include "events/base/ascii.h"
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 #include "runtime/catalog/catalog_json.h"
 
@@ -17,22 +19,6 @@ namespace {
 
 using Kind = AskedName::Kind;
 using Labels = std::vector<std::string>;
-
-Labels labels_of(std::string_view text) {
-  Labels labels;
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find('.'), text.size());
-    labels.emplace_back(text.substr(0, end));
-    text.remove_prefix(std::min(end + 1, text.size()));
-  }
-  return labels;
-}
-
-std::string dotted(const Labels& labels, std::size_t count) {
-  std::string text;
-  for (std::size_t i = 0; i < count; ++i) text += (i == 0 ? "" : ".") + labels[i];
-  return text;
-}
 
 std::string address_text(int family, const void* bytes) {
   std::array<char, INET6_ADDRSTRLEN> text{};
@@ -59,7 +45,7 @@ AskedName reverse_name(Labels labels) {
   AskedName out{Kind::reverse, {}, {}};
   if (!six) {
     in_addr address{};
-    const std::string text = dotted(labels, labels.size());
+    const std::string text = join_text(labels, ".");
     if (::inet_pton(AF_INET, text.c_str(), &address) == 1) out.name = text;
     return out;
   }
@@ -75,7 +61,7 @@ AskedName service_name(const Labels& labels) {
   if (labels.empty()) return {};
   if (!by_rfc) {
     out.name = labels.back();
-    out.tag = dotted(labels, labels.size() - 1);
+    out.tag = join_text(std::span{labels}.first(labels.size() - 1), ".");
     return out;
   }
   out.name = labels[0].substr(1);
@@ -93,7 +79,7 @@ std::string hex_of_address(const std::string& address) {
 }
 
 AskedName asked_name(const std::string& text) {
-  Labels labels = labels_of(lower_case(text));
+  Labels labels = split_fields(lower_case(text), '.');
   if (labels.size() >= 2 && labels.back() == "arpa") return reverse_name(std::move(labels));
   if (labels.empty() || labels.back() != "consul") return {Kind::outside, {}, {}};
   labels.pop_back();
@@ -103,7 +89,7 @@ AskedName asked_name(const std::string& text) {
   if (kind.starts_with('_')) return service_name(labels);  // without the label "service"
   labels.pop_back();
   if (kind == "service") return service_name(labels);
-  if (kind == "node" && !labels.empty()) return {Kind::node, dotted(labels, labels.size()), {}};
+  if (kind == "node" && !labels.empty()) return {Kind::node, join_text(labels, "."), {}};
   if (kind == "addr" && labels.size() == 1) return {Kind::address, address_in_hex(labels[0]), {}};
   return {};
 }

@@ -9,7 +9,6 @@
 #include <memory>
 #include <set>
 
-#include "events/base/check.h"
 #include "runtime/catalog/dns_records.h"
 
 namespace skein::catalog {

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -13,6 +12,7 @@
 #include <vector>
 
 #include "events/base/ascii.h"
+#include "events/base/text.h"
 #include "runtime/input/pattern.h"
 
 namespace skein::catalog {
@@ -165,10 +165,7 @@ std::optional<std::string> coerced(const std::string& value, const json& like) {
     return std::ranges::find(kFalse, value) != kFalse.end() ? std::optional<std::string>{"false"} : std::nullopt;
   }
   if (!like.is_number()) return value;
-  std::int64_t number = 0;
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), number);
-  if (error != std::errc{} || end != value.data() + value.size()) return std::nullopt;
-  return std::to_string(number);
+  return parse_number<std::int64_t>(value).transform([](std::int64_t number) { return std::to_string(number); });
 }
 
 // ---- expressions ---------------------------------------------------------------------------------------------------

@@ -4,10 +4,8 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 
-#include <algorithm>
 #include <array>
 #include <cerrno>
-#include <vector>
 
 #include "runtime/catalog/request_reader.h"
 #include "runtime/http/acceptor.h"

@@ -7,10 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <cerrno>
 #include <cstdio>
-#include <filesystem>
-#include <fstream>
 #include <iterator>
 #include <nlohmann/json.hpp>
 
@@ -188,8 +185,7 @@ Result<void> save_task(const Container& container) {
 
 Result<void> save_container(const Container& container) {
   if (container.record.is_partial) return {};
-  std::error_code ignored;
-  if (!std::filesystem::exists(container.dir + kTaskFile, ignored)) {
+  if (!path_exists(container.dir + kTaskFile)) {
     if (auto saved = save_task(container); !saved) return saved;
   }
   const auto text = to_json(container).dump(1, ' ', false, json::error_handler_t::replace);

@@ -6,8 +6,9 @@
 #include <algorithm>
 #include <array>
 #include <set>
-#include <sstream>
 #include <vector>
+
+#include "events/base/text.h"
 
 namespace skein {
 namespace {
@@ -23,17 +24,10 @@ std::string option_of(const nlohmann::json& endpoint, const char* key) {
   return endpoint.value("DriverOpts", nlohmann::json::object()).value(key, std::string{});
 }
 
-std::vector<std::string> parts_of(const std::string& text, char separator) {
-  std::vector<std::string> parts;
-  std::istringstream words{text};
-  for (std::string part; std::getline(words, part, separator);) parts.push_back(part);
-  return parts;
-}
-
 // "net.ipv4.conf.IFNAME.log_martians=1"; the docker client writes it in small letters.
 Result<Label> sysctl_of(const std::string& text) {
   const std::size_t equals = text.find('=');
-  std::vector<std::string> key = parts_of(text.substr(0, equals), '.');
+  std::vector<std::string> key = split_fields(text.substr(0, equals), '.');
   const bool is_known = equals != std::string::npos && key.size() == kSysctlParts && key[0] == "net" &&
                         (key[1] == "ipv4" || key[1] == "ipv6" || key[1] == "mpls") &&
                         (key[3] == "IFNAME" || key[3] == "ifname") && text.find('/') == std::string::npos;
@@ -80,7 +74,7 @@ Result<InterfaceSettings> interface_settings(const nlohmann::json& endpoint) {
   InterfaceSettings out;
   out.name = option_of(endpoint, kInterfaceName);
   if (!is_interface_name(out.name)) return invalid_endpoint("invalid interface name '" + out.name + "'");
-  for (const std::string& text : parts_of(option_of(endpoint, kInterfaceSysctls), ',')) {
+  for (const std::string& text : split_fields(option_of(endpoint, kInterfaceSysctls), ',')) {
     const Result<Label> setting = sysctl_of(text);
     if (!setting) return setting.refusal();
     out.sysctls.push_back(*setting);

@@ -1,5 +1,4 @@
 // The executor's steps for `skein log erase`.
-#include <algorithm>
 #include <future>
 #include <set>
 

@@ -11,7 +11,6 @@
 #include <vector>
 
 #include "events/base/files.h"
-#include "runtime/containers/oci/run_options.h"
 
 namespace skein {
 namespace {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json_fwd.hpp>
-#include <utility>
 
 #include "runtime/images/manifest.h"
 #include "runtime/images/reference.h"

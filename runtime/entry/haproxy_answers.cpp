@@ -1,44 +1,25 @@
 #include "runtime/entry/haproxy_answers.h"
 
 #include <algorithm>
-#include <charconv>
 #include <initializer_list>
 #include <utility>
 
+#include "events/base/text.h"
 #include "runtime/entry/haproxy_config.h"
 
 namespace skein::entry {
-namespace {
-
-std::vector<std::string_view> fields_of(std::string_view text, char separator) {
-  std::vector<std::string_view> fields;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find(separator, at), text.size());
-    fields.push_back(text.substr(at, end - at));
-    at = end + 1;
-  }
-  return fields;
-}
-
-std::uint64_t leading_number(std::string_view text) {
-  std::uint64_t number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
-}  // namespace
 
 std::optional<Workers> parse_workers(std::string_view answer) {
   Workers workers;
   bool is_old = false;
-  for (const std::string_view line : fields_of(answer, '\n')) {
+  for (const std::string_view line : split_fields<std::string_view>(answer, '\n')) {
     is_old |= line.starts_with("# old workers");
-    std::vector<std::string_view> words = fields_of(line, ' ');
+    std::vector<std::string_view> words = split_fields<std::string_view>(line, ' ');
     std::erase(words, "");
     if (words.size() < 3) continue;
-    if (words[1] == "master") workers.reloads = leading_number(words[2]);
-    if (words[1] == "worker" && is_old) workers.old.push_back(leading_number(words[0]));
-    if (words[1] == "worker" && !is_old) workers.current = leading_number(words[0]);
+    if (words[1] == "master") workers.reloads = leading_number<std::uint64_t>(words[2]);
+    if (words[1] == "worker" && is_old) workers.old.push_back(leading_number<std::uint64_t>(words[0]));
+    if (words[1] == "worker" && !is_old) workers.current = leading_number<std::uint64_t>(words[0]);
   }
   return workers.current == 0 ? std::nullopt : std::optional{workers};
 }
@@ -46,8 +27,8 @@ std::optional<Workers> parse_workers(std::string_view answer) {
 std::vector<ServerCounters> parse_servers(std::string_view answer) {
   std::vector<ServerCounters> servers;
   std::map<std::string_view, std::size_t> columns;
-  for (const std::string_view line : fields_of(answer, '\n')) {
-    const std::vector<std::string_view> fields = fields_of(line, ',');
+  for (const std::string_view line : split_fields<std::string_view>(answer, '\n')) {
+    const std::vector<std::string_view> fields = split_fields<std::string_view>(line, ',');
     if (line.starts_with("# "))
       for (std::size_t i = 0; i < fields.size(); ++i) columns[fields[i]] = i;
     if (line.starts_with("# ") || fields.size() < 2 || fields[1].find('_') == std::string_view::npos) continue;
@@ -55,7 +36,7 @@ std::vector<ServerCounters> parse_servers(std::string_view answer) {
       std::uint64_t total = 0;
       for (const std::string_view name : names)
         if (const auto column = columns.find(name); column != columns.end() && column->second < fields.size())
-          total += leading_number(fields[column->second]);
+          total += leading_number<std::uint64_t>(fields[column->second]);
       return total;
     };
     const std::uint64_t failed = sum({"hrsp_5xx", "eresp", "econ", "wretr", "wredis"});

@@ -16,7 +16,6 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
-#include <filesystem>
 #include <sstream>
 #include <system_error>
 #include <tuple>
@@ -266,8 +265,7 @@ Result<void> HaproxyProcess::load(const ProxyContent& content) {
   if (gate_.is_closed()) return Refusal{Errc::unavailable, "the daemon is stopping"};
   if (!runs) terminate();
   Result<void> loaded = runs ? reload(content) : start(content, space.get());
-  std::error_code ignored;
-  if (!gate_.is_closed()) std::filesystem::remove_all(folder_ + "/load", ignored);  // else it may still be read
+  if (!gate_.is_closed()) discard_path(folder_ + "/load");  // else it may still be read
   return loaded;
 }
 
@@ -286,8 +284,7 @@ void HaproxyProcess::terminate() {
 
 void HaproxyProcess::end() {
   terminate();
-  std::error_code ignored;
-  std::filesystem::remove_all(folder_, ignored);
+  discard_path(folder_);
 }
 
 }  // namespace skein::entry

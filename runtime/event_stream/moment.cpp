@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "events/base/ascii.h"
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 
 namespace skein {
@@ -185,10 +186,8 @@ std::optional<TimeSpan> parse_time(const std::string& text, WallTime now, Bound 
 }
 
 std::optional<LogIndex> parse_index(const std::string& text) {
-  std::uint64_t index = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), index);
-  const bool is_index = error == std::errc{} && end == text.data() + text.size() && index < kIndexes;
-  return is_index ? std::optional{LogIndex{index}} : std::nullopt;
+  const auto index = parse_number<std::uint64_t>(text);
+  return index && *index < kIndexes ? std::optional{LogIndex{*index}} : std::nullopt;
 }
 
 Refusal refused(const std::string& typed, const std::string& why) {

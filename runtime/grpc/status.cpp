@@ -1,7 +1,8 @@
 #include "runtime/grpc/status.h"
 
-#include <charconv>
 #include <string>
+
+#include "events/base/text.h"
 
 namespace skein {
 namespace {
@@ -41,11 +42,8 @@ grpc::Status to_status(const Refusal& refusal) {
 }
 
 Refusal to_refusal(const grpc::Status& status) {
-  const std::string details = status.error_details();
-  int number = 0;
-  const auto [end, error] = std::from_chars(details.data(), details.data() + details.size(), number);
-  const bool ours = error == std::errc{} && end == details.data() + details.size() && number > 0 &&
-                    number <= static_cast<int>(Errc::removed);
+  const int number = parse_number<int>(status.error_details()).value_or(0);
+  const bool ours = number > 0 && number <= static_cast<int>(Errc::removed);
   return {ours ? static_cast<Errc>(number) : Errc::unavailable, status.error_message()};
 }
 

@@ -12,7 +12,6 @@
 #include "events/domain/service.h"
 #include "events/domain/task_state.h"
 #include "events/domain/value_fields.h"
-#include "events/store/hidden_values.h"
 #include "events/store/log_level.h"
 #include "runtime/history/erasure_accesses.h"
 #include "runtime/history/erasure_targets.h"

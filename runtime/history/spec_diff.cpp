@@ -9,7 +9,6 @@
 #include <utility>
 #include <vector>
 
-#include "events/base/check.h"
 #include "events/store/log_level.h"
 
 namespace skein {

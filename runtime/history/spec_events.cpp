@@ -8,7 +8,6 @@
 
 #include "events/base/overloaded.h"
 #include "events/domain/cluster.h"
-#include "events/domain/decision.h"
 #include "events/domain/erased_values.h"
 
 namespace skein {

@@ -11,13 +11,13 @@
 #include <sys/socket.h>
 
 #include <array>
-#include <charconv>
 #include <cstring>
-#include <fstream>
 #include <iterator>
 #include <optional>
 #include <string_view>
 
+#include "events/base/files.h"
+#include "events/base/text.h"
 #include "events/base/unique_fd.h"
 
 namespace skein {
@@ -26,21 +26,16 @@ namespace {
 constexpr uid_t kNoLogin = static_cast<uid_t>(-1);  // what the kernel says of daemons and their children
 
 std::optional<uid_t> read_uid(std::string_view text) {
-  uid_t uid = kNoLogin;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), uid);
-  if (error != std::errc{} || end == text.data() || uid == kNoLogin) return std::nullopt;
-  return uid;
+  const uid_t uid = leading_number<uid_t>(text, kNoLogin);
+  return uid == kNoLogin ? std::nullopt : std::optional{uid};
 }
 
 // Who has logged in before the process became `uid`.
 std::optional<uid_t> login_of(const ucred& process) {
   const std::string folder = fmt::format("/proc/{}/", process.pid);
-  std::string login;
-  if (std::ifstream{folder + "loginuid"} >> login)
-    if (const auto uid = read_uid(login)) return uid;
+  if (const auto uid = read_uid(read_text(folder + "loginuid"))) return uid;
   if (process.uid != 0) return std::nullopt;  // only root's word counts
-  std::ifstream file{folder + "environ", std::ios::binary};
-  const std::string variables = std::string(1, '\0') + std::string{std::istreambuf_iterator<char>{file}, {}};
+  const std::string variables = '\0' + read_text(folder + "environ");
   constexpr std::string_view kSudo{"\0SUDO_UID=", 10};
   const std::size_t at = variables.find(kSudo);
   return at == std::string::npos ? std::nullopt : read_uid(std::string_view{variables}.substr(at + kSudo.size()));

@@ -1,9 +1,10 @@
 #include "runtime/http/router.h"
 
 #include <algorithm>
-#include <charconv>
 #include <span>
 #include <utility>
+
+#include "events/base/text.h"
 
 namespace skein {
 namespace {
@@ -14,17 +15,11 @@ using Captures = std::map<std::string, std::string>;
 bool is_wide(const std::string& part) { return part.size() > 5 && part.front() == '{' && part.ends_with("...}"); }
 bool is_capture(const std::string& part) { return part.size() > 2 && part.front() == '{' && part.back() == '}'; }
 
-std::string joined(const Segments& segments, std::size_t from, std::size_t count) {
-  std::string text = segments[from];
-  for (std::size_t i = 1; i < count; ++i) text += '/' + segments[from + i];
-  return text;
-}
-
 // One part against the `count` segments it has to take.
 bool take(const std::string& part, const Segments& segments, std::size_t from, std::size_t count, Captures& captured) {
   if (!is_capture(part)) return count == 1 && part == segments[from];
   const std::size_t tail = is_wide(part) ? 4 : 1;
-  captured[part.substr(1, part.size() - 1 - tail)] = joined(segments, from, count);
+  captured[part.substr(1, part.size() - 1 - tail)] = join_text(segments.subspan(from, count), "/");
   return true;
 }
 
@@ -57,9 +52,7 @@ const Operation& unknown_operation(const Request& request) {
 
 // Before anything is read. A body of unknown length is counted while it is read.
 Result<void> check_body_size(const Operation& operation, const Request& request) {
-  const std::string length = request.header("Content-Length");
-  std::uint64_t bytes = 0;
-  std::from_chars(length.data(), length.data() + length.size(), bytes);
+  const auto bytes = leading_number<std::uint64_t>(request.header("Content-Length"));
   if (operation.body == Body::archive || bytes <= Request::kBodyBytesMax) return {};
   return invalid("request body too large: the limit is " + std::to_string(Request::kBodyBytesMax) + " bytes");
 }

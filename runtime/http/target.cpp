@@ -2,8 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
-#include <charconv>
+
+#include "events/base/text.h"
 
 namespace skein {
 namespace {
@@ -15,13 +15,6 @@ Refusal too_many(const std::string& what, std::size_t limit) {
   return {Errc::invalid, "too many " + what + ": the limit is " + std::to_string(limit)};
 }
 
-int hex_digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
-
 Result<std::string> decode(std::string_view text, bool plus_is_space) {
   std::string out;
   out.reserve(text.size());
@@ -29,10 +22,9 @@ Result<std::string> decode(std::string_view text, bool plus_is_space) {
     if (text[i] == '+' && plus_is_space) {
       out.push_back(' ');
     } else if (text[i] == '%') {
-      const int high = i + 2 < text.size() ? hex_digit(text[i + 1]) : -1;
-      const int low = i + 2 < text.size() ? hex_digit(text[i + 2]) : -1;
-      if (high < 0 || low < 0 || (high == 0 && low == 0)) return Refusal{Errc::invalid, "invalid URL escape"};
-      out.push_back(static_cast<char>(high * 16 + low));
+      const int byte = i + 2 < text.size() ? parse_number<unsigned char>(text.substr(i + 1, 2), 16).value_or(0) : 0;
+      if (byte == 0) return Refusal{Errc::invalid, "invalid URL escape"};
+      out.push_back(static_cast<char>(byte));
       i += 2;
     } else {
       out.push_back(text[i]);
@@ -83,8 +75,7 @@ std::vector<std::string> Query::all(std::string_view key) const {
 }
 
 bool Query::flag(std::string_view key) const {
-  std::string value = get(key);
-  for (char& c : value) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  const std::string value = lower_case(get(key));
   const std::array<std::string_view, 5> no{"", "0", "no", "false", "none"};
   return std::find(no.begin(), no.end(), value) == no.end();
 }
@@ -92,11 +83,9 @@ bool Query::flag(std::string_view key) const {
 Result<std::optional<std::uint64_t>> Query::natural(std::string_view key) const {
   const std::string* text = find(key);
   if (!text || text->empty()) return std::optional<std::uint64_t>{};
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
-  if (error != std::errc{} || end != text->data() + text->size())
-    return Refusal{Errc::invalid, "invalid " + std::string{key} + " '" + *text + "': not a whole number"};
-  return std::optional{number};
+  const auto number = parse_number<std::uint64_t>(*text);
+  if (!number) return Refusal{Errc::invalid, "invalid " + std::string{key} + " '" + *text + "': not a whole number"};
+  return number;
 }
 
 Result<Target> parse_target(std::string_view text) {

@@ -6,8 +6,6 @@
 
 #include <system_error>
 
-#include "events/base/check.h"
-
 namespace skein {
 namespace {
 

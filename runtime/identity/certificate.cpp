@@ -2,9 +2,6 @@
 
 #include <openssl/err.h>
 #include <openssl/pem.h>
-#include <openssl/sha.h>
-
-#include <array>
 
 #include "events/base/ids.h"
 #include "runtime/identity/base36.h"
@@ -54,10 +51,8 @@ Result<std::string> node_id_of_request(const std::string& csr_pem) {
     return Refusal{Errc::invalid, "invalid certificate signing request"};
   }
   const std::string der = openssl::der_of(key);
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
-  SHA256(reinterpret_cast<const unsigned char*>(der.data()), der.size(), digest.data());
   constexpr std::size_t kIdDigits = 25;
-  return base36(digest, kIdDigits);
+  return sha256_in_base36(der, kIdDigits);
 }
 
 Result<PeerIdentity> read_identity(std::string_view chain_pem) {

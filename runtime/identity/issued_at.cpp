@@ -5,11 +5,10 @@
 #include <openssl/objects.h>
 #include <openssl/x509.h>
 
-#include <charconv>
-#include <memory>
 #include <string>
 #include <string_view>
 
+#include "events/base/text.h"
 #include "runtime/identity/openssl.h"
 
 namespace skein {
@@ -24,14 +23,11 @@ Owned<ASN1_OBJECT> our_extension() {
 
 // "<term> <index>"
 IssuedAt parse(std::string_view text) {
-  std::uint64_t term = 0;
-  std::uint64_t index = 0;
-  const char* const end = text.data() + text.size();
-  const auto [space, bad_term] = std::from_chars(text.data(), end, term);
-  if (bad_term != std::errc{} || space == end || *space != ' ') return {};
-  const auto [rest, bad_index] = std::from_chars(space + 1, end, index);
-  if (bad_index != std::errc{} || rest != end) return {};
-  return {Term{term}, LogIndex{index}};
+  const std::size_t space = text.find(' ');
+  if (space == text.npos) return {};
+  const auto term = parse_number<std::uint64_t>(text.substr(0, space)),
+             index = parse_number<std::uint64_t>(text.substr(space + 1));
+  return term && index ? IssuedAt{Term{*term}, LogIndex{*index}} : IssuedAt{};
 }
 
 }  // namespace

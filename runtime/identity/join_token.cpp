@@ -1,7 +1,6 @@
 #include "runtime/identity/join_token.h"
 
 #include <openssl/crypto.h>
-#include <openssl/sha.h>
 
 #include <algorithm>
 #include <array>
@@ -16,11 +15,7 @@ constexpr std::string_view kPrefix = "SWMTKN-1-";
 constexpr std::size_t kDigestDigits = 50;
 constexpr std::size_t kSecretDigits = 25;
 
-std::string digest_of(const std::string& root_cert_pem) {
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
-  SHA256(reinterpret_cast<const unsigned char*>(root_cert_pem.data()), root_cert_pem.size(), digest.data());
-  return base36(digest, kDigestDigits);
-}
+std::string digest_of(const std::string& root_cert_pem) { return sha256_in_base36(root_cert_pem, kDigestDigits); }
 
 bool is_base36(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z'); });

@@ -1,13 +1,13 @@
 #include "runtime/identity/key_lock.h"
 
 #include <openssl/evp.h>
-#include <openssl/sha.h>
 
 #include <algorithm>
 #include <array>
-#include <filesystem>
 #include <span>
 
+#include "events/base/files.h"
+#include "events/base/text.h"
 #include "events/store/disk_file.h"
 #include "runtime/identity/base36.h"
 
@@ -22,9 +22,7 @@ std::string data_key_file(const std::string& dir) { return dir + "/data.key"; }
 
 std::string pass_phrase_of(const DataKey& key) {
   const std::string text = "skein node key\n" + std::string{key.bytes()};
-  std::array<unsigned char, SHA256_DIGEST_LENGTH> digest{};
-  SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest.data());
-  return base36(digest, 50);
+  return sha256_in_base36(text, 50);
 }
 
 }  // namespace
@@ -43,9 +41,7 @@ std::string make_unlock_key(Rng& rng) {
 bool is_unlock_key(std::string_view text) {
   if (!text.starts_with(kUnlockKeyPrefix)) return false;
   text.remove_prefix(kUnlockKeyPrefix.size());
-  return text.size() == kUnlockKeyDigits && std::all_of(text.begin(), text.end(), [](char c) {
-           return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '+' || c == '/';
-         });
+  return text.size() == kUnlockKeyDigits && is_alphanumeric_or(text, "+/");
 }
 
 // The pass phrase follows from the data key, so it cannot be mistyped.
@@ -59,9 +55,8 @@ bool KeyLock::is_locked(const std::string& dir) { return DataKey::is_locked(data
 
 // A key is made for a new log only: with another one the log that is there would be noise.
 Result<std::unique_ptr<KeyLock>> KeyLock::open(const std::string& dir, const std::string& unlock_key) {
-  std::error_code unknown;
   const std::string log = dir + "/log/data.mdb";
-  if (!std::filesystem::exists(data_key_file(dir), unknown) && std::filesystem::exists(log, unknown))
+  if (!path_exists(data_key_file(dir)) && path_exists(log))
     return Refusal{
         Errc::fault,
         data_key_file(dir) + " is missing: it is needed to read the event log in " + dir +

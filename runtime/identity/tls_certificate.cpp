@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "events/base/check.h"
 #include "events/base/text_encoding.h"
 #include "runtime/identity/openssl.h"
 #include "runtime/identity/root_ca.h"

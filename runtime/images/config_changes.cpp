@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "events/base/ascii.h"
+#include "events/base/text.h"
 #include "events/base/text_file.h"
 #include "runtime/input/json_text.h"
 
@@ -91,21 +92,14 @@ struct ChangedConfig {
   std::size_t ports = 0;  // named so far
 };
 
-std::optional<unsigned> number(const std::string& text) {
-  unsigned value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
-
 // "80", "80/udp", "8000-8010/tcp".
 Result<void> expose(ChangedConfig& changed, const std::string& word) {
   const std::size_t slash = word.find('/');
   const std::string protocol = slash == std::string::npos ? "tcp" : word.substr(slash + 1);
   const std::string range = word.substr(0, slash);
   const std::size_t dash = range.find('-');
-  const auto first = number(range.substr(0, dash));
-  const auto last = dash == std::string::npos ? first : number(range.substr(dash + 1));
+  const auto first = parse_number<unsigned>(range.substr(0, dash));
+  const auto last = dash == std::string::npos ? first : parse_number<unsigned>(range.substr(dash + 1));
   if (!first || !last || *first > *last || *last > 65535) return invalid("Invalid containerPort: " + range);
   if (protocol != "tcp" && protocol != "udp" && protocol != "sctp") return invalid("Invalid proto: " + protocol);
   changed.ports += *last - *first + 1;
@@ -147,7 +141,7 @@ Result<void> health_flag(json& check, const std::string& flag) {
   const std::string name = flag.substr(0, equals);
   const std::string value = equals < flag.size() ? flag.substr(equals + 1) : "";
   if (name == "--retries") {
-    const auto retries = number(value);
+    const auto retries = parse_number<unsigned>(value);
     if (!retries || *retries > kRetriesMax) return invalid("--retries must be an integer: " + value);
     check["Retries"] = *retries;
     return {};
@@ -309,17 +303,11 @@ Result<void> apply_changes(const std::vector<std::string>& changes, nlohmann::js
     const std::string line = trimmed(change);
     if (line.empty()) continue;
     const std::size_t blank = std::min(line.find_first_of(" \t"), line.size());
-    std::string name = line.substr(0, blank);
-    std::transform(name.begin(), name.end(), name.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    const std::string name = lower_case(line.substr(0, blank));
     const auto instruction = instructions().find(name);
     if (instruction == instructions().end()) return invalid(name + " is not a valid change command");
     const std::string arguments = trimmed(line.substr(blank));
-    if (arguments.empty()) {
-      std::transform(name.begin(), name.end(), name.begin(),
-                     [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-      return invalid(name + " requires at least one argument");
-    }
+    if (arguments.empty()) return invalid(upper_case(name) + " requires at least one argument");
     if (auto r = instruction->second(changed, arguments); !r) return r;
     applied.insert(name);
   }

@@ -2,18 +2,15 @@
 
 #include <openssl/evp.h>
 
-#include <algorithm>
 #include <array>
 
-#include "events/base/check.h"
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 
 namespace skein::images {
 namespace {
 
 constexpr std::string_view kPrefix = "sha256:";
-
-bool is_hex_digit(char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); }
 
 }  // namespace
 
@@ -42,9 +39,8 @@ std::string sha256_of(std::string_view bytes) {
 }
 
 bool is_sha256(std::string_view digest) {
-  if (!digest.starts_with(kPrefix) || digest.size() != kPrefix.size() + 64) return false;
-  digest.remove_prefix(kPrefix.size());
-  return std::all_of(digest.begin(), digest.end(), is_hex_digit);
+  return digest.starts_with(kPrefix) && digest.size() == kPrefix.size() + 64 &&
+         is_lower_hex(digest.substr(kPrefix.size()));
 }
 
 std::string hex_of(std::string_view digest) {

@@ -4,10 +4,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <nlohmann/json.hpp>
 
-#include "events/base/check.h"
+#include "events/base/ascii.h"
 #include "runtime/images/digest.h"
 #include "runtime/images/json_read.h"
 
@@ -150,9 +149,7 @@ static std::vector<std::string> completed(const std::string& part) {
 
 Result<Platform> parse_platform(const std::string& text) {
   if (text.empty()) return this_platform();
-  std::string rest = text;
-  std::transform(rest.begin(), rest.end(), rest.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  std::string rest = lower_case(text);
   if (rest.find_first_not_of(" /") == std::string::npos)
     return Refusal{Errc::invalid, "\"\" is an invalid OS component of \"" + text + "\": invalid argument"};
   if (rest.find(',') != std::string::npos)

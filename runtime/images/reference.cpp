@@ -4,10 +4,10 @@
 #include <cctype>
 #include <charconv>
 #include <cstdint>
-#include <optional>
 #include <system_error>
 
 #include "events/base/ascii.h"
+#include "events/base/text.h"
 #include "runtime/images/digest.h"
 #include "runtime/images/image_store.h"
 
@@ -18,10 +18,6 @@ namespace {
 constexpr std::size_t kNameMax = 255;
 
 bool is_lower_alnum(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); }
-bool is_alnum(char c) { return is_lower_alnum(c) || (c >= 'A' && c <= 'Z'); }
-bool is_word(char c) { return is_alnum(c) || c == '_'; }
-bool is_digit(char c) { return c >= '0' && c <= '9'; }
-
 Refusal bad_format() { return {Errc::invalid, "invalid reference format"}; }
 
 // Consumes one separator of a path component: '.', '_', "__" or a run of '-'. 0: none is there.
@@ -58,8 +54,7 @@ bool is_path(std::string_view text) {
 }
 
 bool is_domain_label(std::string_view text) {
-  if (text.empty() || text.front() == '-' || text.back() == '-') return false;
-  return std::all_of(text.begin(), text.end(), [](char c) { return is_alnum(c) || c == '-'; });
+  return !text.empty() && text.front() != '-' && text.back() != '-' && is_alphanumeric_or(text, "-");
 }
 
 bool is_ipv6_literal(std::string_view text) {
@@ -124,10 +119,7 @@ Result<void> take_tag(std::string& rest, Reference& into) {
   return {};
 }
 
-bool is_hex_id(std::string_view text) {
-  return text.size() == 64 &&
-         std::all_of(text.begin(), text.end(), [](char c) { return std::isxdigit(c) && !std::isupper(c); });
-}
+bool is_hex_id(std::string_view text) { return text.size() == 64 && is_lower_hex(text); }
 
 Result<void> check_names(const Reference& reference) {
   if (lower_case(reference.path) != reference.path) {
@@ -143,8 +135,8 @@ Result<void> check_names(const Reference& reference) {
 }  // namespace
 
 bool is_tag(std::string_view text) {
-  if (text.empty() || text.size() > 128 || !is_word(text.front())) return false;
-  return std::all_of(text.begin(), text.end(), [](char c) { return is_word(c) || c == '.' || c == '-'; });
+  return !text.empty() && text.size() <= 128 && text.front() != '.' && text.front() != '-' &&
+         is_alphanumeric_or(text, "_.-");
 }
 
 bool is_registry(std::string_view text) {

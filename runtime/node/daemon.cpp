@@ -6,12 +6,11 @@
 
 #include <algorithm>
 #include <atomic>
-#include <filesystem>
 #include <functional>
 #include <nlohmann/json.hpp>
 
 #include "actors/node_actors.h"
-#include "events/store/disk_file.h"
+#include "events/base/files.h"
 #include "netmesh/kernel/kernel_plane.h"
 #include "runtime/access/access_guard.h"
 #include "runtime/access/authorization_plugins.h"
@@ -32,7 +31,6 @@
 #include "runtime/control/control_tunnel.h"
 #include "runtime/entry/node_entry.h"
 #include "runtime/event_stream/stream_api.h"
-#include "runtime/http/listener.h"
 #include "runtime/http/passed_sockets.h"
 #include "runtime/http/server.h"
 #include "runtime/http/tls_context.h"
@@ -229,8 +227,7 @@ Result<void> Daemon::take_access_settings(const DaemonConfig& config) {
 Result<void> Daemon::open_components() {
   Result<std::string> id = engine_id(config_.data_root, rng_);
   if (!id) return id.refusal();
-  std::error_code ignored;
-  std::filesystem::remove_all(config_.data_root + "/build", ignored);  // of builds that an earlier life did not finish
+  discard_path(config_.data_root + "/build");  // of builds that an earlier life did not finish
   HostFacts facts = read_host_facts(config_, *id);
   images::set_proxies({config_.http_proxy, config_.https_proxy, config_.no_proxy});
   attempts_ = std::make_shared<Attempts>(config_.exec_root + "/attempts");

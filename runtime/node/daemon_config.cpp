@@ -1,7 +1,6 @@
 #include "runtime/node/daemon_config.h"
 
-#include <charconv>
-
+#include "events/base/text.h"
 #include "runtime/system/host_address.h"
 
 namespace skein {
@@ -24,12 +23,10 @@ LogDriver default_log(const DaemonConfig& config) {
 
 Result<TcpAddress> tcp_address(const std::string& typed) {
   HostPort parts = split_host_port(typed);
-  std::uint16_t port = 0;
-  const char* end = parts.port.data() + parts.port.size();
-  const auto [rest, error] = std::from_chars(parts.port.data(), end, port);
-  if (parts.port.empty() || rest != end || error != std::errc{} || parts.host.find('/') != std::string::npos)
+  const auto port = parse_number<std::uint16_t>(parts.port);
+  if (!port || parts.host.find('/') != std::string::npos)
     return Refusal{Errc::invalid, "'" + typed + "': write HOST:PORT, for example localhost:9400"};
-  return TcpAddress{parts.host.empty() ? "127.0.0.1" : std::move(parts.host), port};
+  return TcpAddress{parts.host.empty() ? "127.0.0.1" : std::move(parts.host), *port};
 }
 
 Result<std::string> unix_path(const std::string& host) {

@@ -1,11 +1,11 @@
 #include "runtime/node/generic_resources.h"
 
-#include <charconv>
 #include <map>
 #include <optional>
 #include <set>
 #include <sstream>
-#include <utility>
+
+#include "events/base/text.h"
 
 namespace skein {
 namespace {
@@ -15,13 +15,6 @@ struct Kind {
   std::optional<std::int64_t> count;
 };
 
-std::optional<std::int64_t> as_count(const std::string& value) {
-  std::int64_t count = 0;
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), count);
-  if (error != std::errc{} || end != value.data() + value.size()) return std::nullopt;
-  return count;
-}
-
 Result<void> add(const std::string& term, std::map<std::string, Kind>& kinds) {
   const std::size_t equals = term.find('=');
   if (equals == std::string::npos || equals == 0 || equals + 1 == term.size())
@@ -29,7 +22,7 @@ Result<void> add(const std::string& term, std::map<std::string, Kind>& kinds) {
   const std::string name = term.substr(0, equals);
   const std::string value = term.substr(equals + 1);
   Kind& kind = kinds[name];
-  const auto count = as_count(value);
+  const auto count = parse_number<std::int64_t>(value);
   if (count && (kind.count || !kind.names.empty()))
     return Refusal{Errc::invalid, "only one count is allowed for discrete resource '" + name + "'"};
   if (!count && kind.count)

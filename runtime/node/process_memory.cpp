@@ -5,8 +5,6 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "events/base/check.h"
-
 namespace skein {
 namespace {
 

@@ -11,7 +11,7 @@
 #include <fstream>
 #include <utility>
 
-#include "events/store/disk_file.h"
+#include "events/base/files.h"
 
 namespace skein {
 
@@ -28,10 +28,7 @@ namespace {
 
 // Files of dockerd's that Skein has no name for. Where Skein has a lock beside them, it has used the folder before.
 bool is_dockers(const std::string& dir) {
-  const auto has = [&dir](const char* name) {
-    std::error_code ignored;
-    return std::filesystem::exists(dir + "/" + name, ignored);
-  };
+  const auto has = [&dir](const char* name) { return path_exists(dir + "/" + name); };
   return !has("lock") && (has("network/files/local-kv.db") || has("volumes/metadata.db") || has("buildkit") ||
                           has("swarm/docker-state.json"));
 }

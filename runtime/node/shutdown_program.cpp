@@ -8,11 +8,11 @@
 #include <sys/mman.h>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <utility>
 
 #include "events/base/files.h"
+#include "events/base/text.h"
 #include "events/base/unique_fd.h"
 #include "events/domain/node_shutdown.h"
 #include "runtime/node/config/container_settings.h"
@@ -33,8 +33,7 @@ constexpr std::array kPassedSettings{&DaemonConfig::data_root,        &DaemonCon
 
 // Closes the descriptor, so that no child inherits it.
 std::string take_handed_text(const std::string& descriptor) {
-  int number = -1;
-  std::from_chars(descriptor.data(), descriptor.data() + descriptor.size(), number);
+  const int number = leading_number(descriptor, -1);
   const UniqueFd file{number};
   return ::lseek(number, 0, SEEK_SET) == 0 ? read_all(number).value_or("") : "";
 }

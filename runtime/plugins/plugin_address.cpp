@@ -7,6 +7,7 @@
 #include <optional>
 #include <string_view>
 
+#include "events/base/text.h"
 #include "events/base/text_file.h"
 #include "runtime/input/json_text.h"
 #include "runtime/plugins/docker_plugin.h"
@@ -86,9 +87,7 @@ Result<PluginAddress> find_plugin(const std::string& name, const PluginFolders& 
     for (const std::string& path : plugin_paths(folder, name, ".json"))
       if (std::filesystem::exists(path, absent)) return read_json_spec(path);
   }
-  std::string places;
-  for (const std::string& folder : searched_folders(folders)) places += (places.empty() ? "" : ", ") + folder;
-  return Refusal{Errc::not_found, "there is no plugin of this name in " + places};
+  return Refusal{Errc::not_found, "there is no plugin of this name in " + join_text(searched_folders(folders), ", ")};
 }
 
 std::set<std::string> plugin_names(const PluginFolders& folders) {

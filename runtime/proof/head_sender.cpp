@@ -2,10 +2,10 @@
 
 #include <spdlog/spdlog.h>
 
-#include <charconv>
 #include <set>
 #include <utility>
 
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 #include "events/proof/witness_signatures.h"
 
@@ -63,8 +63,7 @@ Result<void> HeadSender::send_to(Receiver& receiver, const TreeHead& head, const
   Result<images::HttpReply> reply =
       receiver.is_witness ? ask_witness(receiver, head, note) : fetch_.run(post(receiver.url, note));
   if (reply && receiver.is_witness && reply->status == kConflict) {
-    std::uint64_t size = 0;
-    std::from_chars(reply->body.data(), reply->body.data() + reply->body.size(), size);
+    const auto size = leading_number<std::uint64_t>(reply->body);
     if (size > head.size)
       return Refusal{Errc::conflict, "it has seen a head of " + std::to_string(size) + " records, and this log has " +
                                          std::to_string(head.size)};

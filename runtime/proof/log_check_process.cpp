@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <csignal>
 #include <cstring>
 #include <memory>
@@ -14,7 +13,6 @@
 #include <string_view>
 
 #include "actors/ports/log_watch.h"
-#include "events/base/check.h"
 #include "events/domain/erased_values.h"
 #include "events/store/erasure_cover.h"
 #include "events/store/journaled_log.h"

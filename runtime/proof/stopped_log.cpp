@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "events/base/epoch.h"
+#include "events/base/files.h"
 #include "events/store/journaled_log.h"
 #include "events/store/lmdb/record_tree.h"
 #include "events/store/position_file.h"
@@ -18,11 +19,6 @@
 
 namespace skein {
 namespace {
-
-bool stopped_file_exists(const std::string& path) {
-  std::error_code unknown;
-  return std::filesystem::exists(path, unknown);
-}
 
 Result<std::string> folder_of_manager(const std::string& path) {
   std::error_code error;
@@ -34,8 +30,8 @@ Result<std::string> folder_of_manager(const std::string& path) {
         path + " is not a folder; unpack a backup first: skein backup --unseal-to TAR FILE && tar -xf TAR -C FOLDER"};
   if (error) return Refusal{Errc::not_found, "cannot read " + path + ": " + error.message()};
   for (const std::string& folder : {root + "/swarm", root}) {
-    if (stopped_file_exists(folder + "/data.key")) return folder;
-    if (stopped_file_exists(folder + "/log/data.mdb"))
+    if (path_exists(folder + "/data.key")) return folder;
+    if (path_exists(folder + "/log/data.mdb"))
       return Refusal{Errc::fault, folder + "/data.key is missing: it is needed to read the event log"};
   }
   return Refusal{Errc::not_found, path + " has no event log; only the data root of a manager has one"};
@@ -84,7 +80,7 @@ Result<StoppedLog> StoppedLog::open(const std::string& path, const AskUnlockKey&
 
 Result<void> StoppedLog::lock_files() {
   const std::string path = folder_ + "/log/owner.lock";
-  if (!stopped_file_exists(path)) return {};
+  if (!path_exists(path)) return {};
   Result<DiskFile> file = DiskFile::open(path, O_RDONLY);
   Result<void> held = file ? file->try_lock() : file.refusal();
   if (!held && held.refusal().code == Errc::conflict)

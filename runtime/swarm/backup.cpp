@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "events/base/files.h"
 #include "events/base/unique_fd.h"
 #include "events/store/disk_file.h"
 #include "runtime/volumes/backup/sealed_file.h"
@@ -50,8 +51,7 @@ struct Scratch {
   }
   static void clear(const std::string& path) {
     for (const char* key : {"/data.key", "/certificates/swarm-node.key"}) (void)remove_secret_file(path + key);
-    std::error_code error;
-    fs::remove_all(path, error);
+    discard_path(path);
   }
   Scratch(const Scratch&) = delete;
   Scratch& operator=(const Scratch&) = delete;

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "actors/node_actors.h"
-#include "events/store/disk_file.h"
+#include "events/base/files.h"
 #include "events/store/position_file.h"
 #include "runtime/swarm/backup.h"
 #include "runtime/swarm/backup_check.h"
@@ -45,10 +45,7 @@ std::string present_unlock_key(const AgentServices& agent) {
   return key ? *key : std::string{};
 }
 
-void discard_removed_log(const std::string& swarm_dir) {
-  std::error_code ignored;
-  std::filesystem::remove_all(swarm_dir + "/log.removed", ignored);
-}
+void discard_removed_log(const std::string& swarm_dir) { discard_path(swarm_dir + "/log.removed"); }
 
 // It is renamed first: after a crash, a part of a log would be taken for a damaged one.
 Result<void> remove_log(const std::string& swarm_dir) {

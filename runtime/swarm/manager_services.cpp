@@ -4,11 +4,11 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <system_error>
 #include <utility>
 
 #include "actors/manager/restored_manager.h"
+#include "events/base/files.h"
 #include "events/raft/membership.h"
 #include "events/store/position_file.h"
 #include "runtime/containers/files/volumes.h"
@@ -98,8 +98,7 @@ std::shared_ptr<SegmentStore> ManagerServices::open_segments() const {
   Result<void> fit = segments ? (*segments)->keep_what_fits(*log_) : segments.refusal();
   if (fit) return std::move(*segments);
   spdlog::warn("history: cannot store past states, queries about the past take longer error={:?}", fit.refusal().text);
-  std::error_code ignored;
-  std::filesystem::remove_all(parts_.dir() + "/history", ignored);  // an erasure would not reach it
+  discard_path(parts_.dir() + "/history");  // an erasure would not reach it
   return nullptr;
 }
 

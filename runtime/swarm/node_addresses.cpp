@@ -1,10 +1,10 @@
 #include "runtime/swarm/node_addresses.h"
 
-#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <utility>
 
+#include "events/base/text.h"
 #include "runtime/system/host_address.h"
 
 namespace skein {
@@ -14,9 +14,7 @@ constexpr const char* kEverywhere = "0.0.0.0";
 
 Result<std::string> port_or(const std::string& typed, const std::string& otherwise) {
   if (typed.empty()) return otherwise;
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(typed.data(), typed.data() + typed.size(), port);
-  if (error != std::errc{} || end != typed.data() + typed.size() || port == 0)
+  if (parse_number<std::uint16_t>(typed).value_or(0) == 0)
     return Refusal{Errc::invalid, "'" + typed + "' is not a port: it must be a number between 1 and 65535"};
   return typed;
 }

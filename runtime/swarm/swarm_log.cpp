@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
-#include <algorithm>
 #include <ctime>
 #include <filesystem>
 #include <utility>
 
+#include "events/base/clock.h"
 #include "events/base/epoch.h"
 #include "events/raft/succession.h"
 #include "events/store/disk_file.h"

@@ -1,5 +1,4 @@
 // From the tokens of a template to its tree.
-#include <algorithm>
 #include <cctype>
 #include <cstdlib>
 #include <string_view>

@@ -4,6 +4,7 @@
 #include <charconv>
 #include <string_view>
 
+#include "events/base/text_encoding.h"
 #include "runtime/template/template_tree.h"
 
 namespace skein::go_template {
@@ -13,13 +14,6 @@ constexpr std::string_view kSpaces = " \t\r\n";
 
 bool is_space(char c) { return kSpaces.find(c) != std::string_view::npos; }
 bool is_in_word(unsigned char c) { return std::isalnum(c) != 0 || c == '_' || c == '.' || c >= 0x80; }
-
-void append_utf8(std::uint32_t code, std::string& out) {
-  const unsigned following = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  const unsigned first_bits = following == 0 ? 0 : 0xff80U >> following;
-  out += static_cast<char>((first_bits | code >> (6 * following)) & 0xffU);
-  for (unsigned n = following; n-- > 0;) out += static_cast<char>(0x80U | (code >> (6 * n) & 0x3fU));
-}
 
 class Lexer {
  public:

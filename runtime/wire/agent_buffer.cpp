@@ -6,8 +6,6 @@
 #include <memory>
 #include <vector>
 
-#include "events/base/check.h"
-
 namespace skein {
 
 grpc::ByteBuffer buffer_for_agent(const Outgoing<wire::ToAgent>& outgoing) {

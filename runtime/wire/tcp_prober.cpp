@@ -7,9 +7,10 @@
 #include <unistd.h>
 
 #include <cerrno>
-#include <charconv>
 #include <cstdint>
 #include <optional>
+
+#include "events/base/text.h"
 
 namespace skein {
 namespace {
@@ -19,16 +20,10 @@ struct Address {
   socklen_t size = 0;
 };
 
-std::optional<std::uint16_t> port_of(const std::string& text) {
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  return error == std::errc{} && end == text.data() + text.size() ? std::optional{port} : std::nullopt;
-}
-
 // "10.0.0.1:2377" or "[fd00::1]:2377".
 std::optional<Address> parse(const std::string& text) {
   const auto colon = text.rfind(':');
-  const auto port = colon == std::string::npos ? std::nullopt : port_of(text.substr(colon + 1));
+  const auto port = colon == std::string::npos ? std::nullopt : parse_number<std::uint16_t>(text.substr(colon + 1));
   if (!port) return std::nullopt;
   Address address;
   if (text.front() == '[') {

@@ -30,7 +30,8 @@ EXPANSION = re.compile(r"expand|expansion|substitut|interpolat", re.IGNORECASE)
 PATH_CALL = re.compile(
     r"(?:(?<![\w>])::(?:open|creat|fopen|opendir|unlink|remove|rmdir|mkdir|mknod|mkfifo|rename|link|symlink|readlink"
     r"|realpath|l?stat|statvfs|access|chmod|l?chown|truncate|utimes?|l?[gs]etxattr|chdir)"
-    r"|(?<![\w.>])(?:images::)?(?:open_file|file_source|read_file|read_text|read_bytes|replace_file)"
+    r"|(?<![\w.>])(?:images::)?(?:open_file|file_source|read_file|read_text|read_bytes|replace_file"
+    r"|path_exists|discard_path)"
     r"|\b(?:fs|filesystem)::(?!path\b|perms\b|end\b|file_type\b|directory_options\b)\w+(?: \w+)?"
     r"|\bstd::[io]?fstream(?: \w+)?)[({]|\bAT_FDCWD\b")
 BY_DESCRIPTOR = re.compile(r'\(?"/proc/self/fd/" \+ std::to_string\([\w.]+(?:\(\))?\)[,)}]')

@@ -1,15 +1,14 @@
 #include "tools/skein/session.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <ostream>
-#include <regex>
 
 #include "tools/skein/client/cluster_access.h"
 #include "tools/skein/client/log_position.h"
-#include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
 namespace {
@@ -17,8 +16,10 @@ namespace {
 // The daemon advises docker's commands, since most ask it with docker; this program has them, too. Only
 // Docker's client creates networks of every driver.
 Printable with_own_advice(const Printable& text) {
-  static const std::regex kAdvice{R"(\bdocker ((swarm|service|node|network(?! create)|run|load|pull|cp)\b))"};
-  return Printable::lines(std::regex_replace(text.text(), kAdvice, "skein $1"));
+  static const RE2 kAdvice{R"(\bdocker ((swarm|service|node|run|load|pull|cp)\b|network\b($|[^ ]| [^c]| c[^r])))"};
+  std::string own = text.text();
+  RE2::GlobalReplace(&own, kAdvice, "skein \\1");
+  return Printable::lines(own);
 }
 
 }  // namespace

@@ -3,12 +3,12 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <memory>
 #include <ostream>
 #include <string_view>
 #include <utility>
 
+#include "events/base/ascii.h"
 #include "tools/skein/format/suggestion.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/session.h"
@@ -39,11 +39,7 @@ std::string noun_of(const CLI::Option& argument) {
   return plural ? name.substr(0, name.size() - 1) : name;
 }
 
-std::string placeholder_of(const CLI::Option& argument) {
-  std::string out = noun_of(argument);
-  for (char& c : out) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-  return out;
-}
+std::string placeholder_of(const CLI::Option& argument) { return upper_case(noun_of(argument)); }
 
 std::vector<const CLI::Option*> arguments_of(const CLI::App& command) {
   return command.get_options([](const CLI::Option* option) { return option->get_positional(); });

@@ -1,7 +1,6 @@
 #include "actors/manager/retention/archived_state.h"
 
 #include <functional>
-#include <string_view>
 
 #include "events/domain/erased_values.h"
 #include "events/domain/settings.h"

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "actors/plan/container/restart_policy.h"
-#include "events/base/check.h"
 
 namespace skein::plan {
 

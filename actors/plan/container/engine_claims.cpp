@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "events/base/check.h"
-
 namespace skein::plan {
 
 EngineClaims::Grants EngineClaims::use(const NodeResource& resource, const std::string& user, Ticket ticket) {

@@ -2,12 +2,12 @@
 // address of each network is marked (packed_values.h).
 #include "actors/plan/network/mesh_task_parts.h"
 
-#include <algorithm>
 #include <cstddef>
 #include <optional>
 #include <utility>
 
 #include "actors/plan/network/packed_values.h"
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 #include "events/domain/service.h"
 #include "events/domain/spec/template_fields.h"
@@ -26,13 +26,10 @@ constexpr std::size_t kDnsNameMax = 253;
 constexpr char kOwnHasSlot = 1, kOwnHasContainer = 2;
 constexpr std::size_t kUsualBytes = 320;  // of an encoded task
 
-bool is_hex_digit(char c) { return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'); }
 int value_of_digit(char c) { return c <= '9' ? c - '0' : c - 'a' + 10; }
 
 // A node reports the id, and it becomes a name for all: nothing else may come in by that way.
-bool is_container_id(const std::string& text) {
-  return text.size() == kContainerId && std::ranges::all_of(text, is_hex_digit);
-}
+bool is_container_id(const std::string& text) { return text.size() == kContainerId && is_lower_hex(text); }
 
 // Empty: it has none, or only its node can tell.
 std::string hostname_of(const Task& task, const ServiceSpec& spec, const std::string& node_hostname) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "events/base/check.h"
 #include "events/base/fnv.h"
 #include "events/views/copy_on_write.h"
 

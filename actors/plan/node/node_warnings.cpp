@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "actors/plan/node/cluster_time.h"
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 
 namespace skein::plan {
@@ -88,11 +89,7 @@ bool NodeWarnings::on_message(const wire::FromAgent& message, std::int64_t clust
   return true;
 }
 
-std::string NodeWarnings::text() const {
-  std::string text;
-  for (const NodeWarning& each : all_) text += (text.empty() ? "" : "; ") + each.text();
-  return text;
-}
+std::string NodeWarnings::text() const { return join_text(all_, "; ", &NodeWarning::text); }
 
 std::int64_t time_of_report(std::int64_t report_ns, std::int64_t sent_ns, std::int64_t previous_ns,
                             std::int64_t now_ns) {

@@ -1,7 +1,6 @@
 #include "actors/plan/problem/object_problems.h"
 
 #include <algorithm>
-#include <map>
 #include <string_view>
 #include <utility>
 

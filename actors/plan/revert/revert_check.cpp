@@ -6,7 +6,6 @@
 #include <memory>
 #include <utility>
 
-#include "actors/plan/network/attachments.h"
 #include "actors/plan/network/port_table.h"
 #include "actors/plan/route/host_path_table.h"
 #include "events/base/rng.h"

@@ -4,7 +4,6 @@
 
 #include <iterator>
 
-#include "actors/plan/network/attachments.h"
 #include "actors/plan/route/route_files.h"
 #include "actors/plan/service/start_order.h"
 #include "events/domain/file_versions.h"

@@ -3,10 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <set>
 
 #include "events/base/ascii.h"
+#include "events/base/text.h"
 #include "events/base/text_file.h"
 #include "events/domain/spec/route_labels.h"
 
@@ -19,26 +19,16 @@ constexpr std::size_t kBcryptBytes = 60;
 constexpr unsigned kBcryptCostMax = 10;
 constexpr unsigned kShaRoundsMax = 100'000;
 
-bool has_only(std::string_view text, std::string_view others) {
-  return !text.empty() &&
-         std::ranges::all_of(text, [&](char c) { return is_alphanumeric(c) || others.find(c) != others.npos; });
-}
-
-bool begins_with_at_most(std::string_view text, unsigned most) {
-  unsigned number = 0;
-  return std::from_chars(text.data(), text.data() + text.size(), number).ec == std::errc{} && number <= most;
-}
-
 // Empty: the proxy can use it.
 std::string_view fault_of_hash(std::string_view hash) {
   constexpr std::string_view kRounds = "rounds=";
   const auto is = [hash](std::string_view scheme) { return hash.starts_with(scheme); };
   const bool is_bcrypt = (is("$2a$") || is("$2b$") || is("$2y$")) && hash.size() == kBcryptBytes;
   const bool is_crypt = (is("$1$") || is("$5$") || is("$6$")) && std::ranges::count(hash, '$') >= 3;
-  if (!has_only(hash, "./$=") || (!is_bcrypt && !is_crypt))
+  if (!is_alphanumeric_or(hash, "./$=") || (!is_bcrypt && !is_crypt))
     return "the password must be a hash by bcrypt or SHA-crypt; \"htpasswd -B\" and \"openssl passwd -6\" make one";
-  if (is_bcrypt && !begins_with_at_most(hash.substr(4), kBcryptCostMax)) return "the cost of bcrypt must be 10 at most";
-  if (hash.substr(3).starts_with(kRounds) && !begins_with_at_most(hash.substr(3 + kRounds.size()), kShaRoundsMax))
+  if (is_bcrypt && leading_number(hash.substr(4), ~0U) > kBcryptCostMax) return "the cost of bcrypt must be 10 at most";
+  if (hash.substr(3).starts_with(kRounds) && leading_number(hash.substr(3 + kRounds.size()), ~0U) > kShaRoundsMax)
     return "the hash must have 100000 rounds at most";
   return {};
 }
@@ -82,7 +72,8 @@ Result<std::vector<RouteUser>> parse_route_users(std::string_view content) {
     RouteUser& user = users.emplace_back();
     user.set_name(line.substr(0, colon));
     user.set_hash(line.substr(colon + 1));
-    if (!has_only(user.name(), "-._@+")) return wrong("a name consists of letters, digits and - . _ @ +");
+    if (user.name().empty() || !is_alphanumeric_or(user.name(), "-._@+"))
+      return wrong("a name consists of letters, digits and - . _ @ +");
     if (!names.insert(user.name()).second) return wrong("an earlier line has the same name");
     if (const std::string_view fault = fault_of_hash(user.hash()); !fault.empty()) return wrong(fault);
     if (users.size() > kRouteUsersMax) return wrong(fmt::format("a route has at most {} users", kRouteUsersMax));

@@ -5,7 +5,6 @@
 #include "events/domain/canary.h"
 #include "events/domain/entry_label.h"
 #include "events/domain/service_dirty.h"
-#include "events/domain/spec/route_labels.h"
 
 namespace skein::plan {
 namespace {

@@ -2,13 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
-#include <limits>
-#include <map>
-#include <optional>
-#include <set>
-#include <tuple>
 
-#include "actors/plan/placement/place_filter.h"
 #include "actors/plan/placement/rebalance.h"
 #include "actors/plan/service/reconcile_canary.h"
 #include "actors/plan/service/reconciler.h"

@@ -1,23 +1,18 @@
 #include "actors/plan/service/task_files.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <string>
+
+#include "events/base/text.h"
 
 namespace skein::plan {
 namespace {
 
-std::optional<std::uint32_t> owner_number(const std::string& text) {
-  std::uint32_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  return error == std::errc{} && end == text.data() + text.size() ? std::optional{value} : std::nullopt;
-}
-
 void set_file_owner(TaskFile& file, const FileReference& reference) {
   const std::string user = reference.uid().empty() ? "0" : reference.uid();
   const std::string group = reference.gid().empty() ? "0" : reference.gid();
-  const std::optional<std::uint32_t> uid = owner_number(user), gid = owner_number(group);
+  const std::optional<std::uint32_t> uid = parse_number<std::uint32_t>(user), gid = parse_number<std::uint32_t>(group);
   file.uid = uid.value_or(0);
   file.gid = gid.value_or(0);
   if (!uid || !gid) file.owner = user + ":" + group;

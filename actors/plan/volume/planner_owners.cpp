@@ -2,11 +2,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <tuple>
 
 #include "actors/plan/service/slots.h"
 #include "actors/plan/volume/planner_parts.h"
-#include "events/base/duration.h"
 #include "events/domain/stamp.h"
 
 namespace skein::plan {

@@ -6,10 +6,8 @@
 #include <bit>
 #include <climits>
 #include <memory>
-#include <optional>
 #include <utility>
 
-#include "events/base/check.h"
 #include "events/store/lmdb/compression.h"
 #include "events/store/lmdb/lmdb_codec.h"
 

@@ -4,8 +4,6 @@
 
 #include <memory>
 
-#include "events/base/check.h"
-
 namespace skein {
 namespace {
 

@@ -5,7 +5,6 @@
 #include <filesystem>
 #include <utility>
 
-#include "events/base/check.h"
 #include "events/store/lmdb/lmdb_codec.h"
 
 namespace skein {

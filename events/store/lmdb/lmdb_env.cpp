@@ -11,7 +11,7 @@
 #include <filesystem>
 #include <system_error>
 
-#include "events/base/check.h"
+#include "events/base/files.h"
 #include "events/base/in_place_writes.h"
 #include "events/store/lmdb/page_scrub.h"
 
@@ -259,8 +259,7 @@ Result<void> LmdbEnv::begin(LmdbTxn& txn, unsigned flags) const {
 }
 
 Result<void> LmdbEnv::copy_to(const std::string& directory) const {
-  std::error_code error;
-  if (std::filesystem::exists(directory, error)) return Refusal{Errc::already_exists, directory + " already exists"};
+  if (path_exists(directory)) return Refusal{Errc::already_exists, directory + " already exists"};
   if (auto made = make_directory(directory); !made) return made;
   auto file = DiskFile::open(directory + "/data.mdb", O_WRONLY | O_CREAT | O_EXCL);
   if (!file) return file.refusal();

@@ -1,7 +1,6 @@
 #include "events/store/lmdb/page_scrub.h"
 
 #include <algorithm>
-#include <charconv>
 #include <cstdint>
 #include <cstring>
 #include <limits>
@@ -9,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "events/base/check.h"
+#include "events/base/text.h"
 
 namespace skein {
 namespace {
@@ -43,11 +42,9 @@ Part part_at(std::string_view bytes, std::size_t offset) {
 
 // mdb_reader_list() gives a line for each reader, which ends with its transaction, or with "-".
 int note_lmdb_reader(const char* text, void* oldest) {
-  std::string_view line{text};
-  line.remove_prefix(line.rfind(' ') + 1);
+  const std::string_view line{text};
   std::uint64_t& least = *static_cast<std::uint64_t*>(oldest);
-  if (std::uint64_t id = 0; std::from_chars(line.begin(), line.end(), id).ec == std::errc{})
-    least = std::min(least, id);
+  least = std::min(least, leading_number(line.substr(line.rfind(' ') + 1), least));
   return 0;
 }
 

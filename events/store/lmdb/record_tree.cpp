@@ -1,6 +1,5 @@
 #include "events/store/lmdb/record_tree.h"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 

@@ -1,10 +1,10 @@
 #include "events/store/lmdb/segment_store.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <system_error>
 #include <utility>
 
+#include "events/base/files.h"
 #include "events/proto/history.pb.h"
 #include "events/store/lmdb/compression.h"
 #include "events/store/lmdb/disk_usage.h"
@@ -34,8 +34,7 @@ std::string packed_state(char kind, std::string_view state) {
 Result<std::unique_ptr<SegmentStore>> SegmentStore::open(const std::string& directory, const DataKey& key) {
   auto store = open_as_it_is(directory, key);
   if (store || store.refusal().code != Errc::fault) return store;
-  std::error_code error;
-  std::filesystem::remove_all(directory, error);
+  discard_path(directory);
   return open_as_it_is(directory, key);
 }
 

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <iomanip>
-#include <set>
 #include <sstream>
 #include <string_view>
 

@@ -1,6 +1,5 @@
 // The certificates of HTTP routes, which Docker does not have. Their keys are in no answer.
 #include <utility>
-#include <vector>
 
 #include "runtime/api/handlers/handlers.h"
 #include "runtime/api/json/certificate_json.h"

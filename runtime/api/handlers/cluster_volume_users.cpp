@@ -7,7 +7,6 @@
 #include "events/domain/spec/volume_options.h"
 #include "runtime/api/remote/node_request.h"
 #include "runtime/containers/drivers/volume_drivers.h"
-#include "runtime/containers/standalone_containers.h"
 
 namespace skein {
 namespace {

@@ -6,9 +6,9 @@
 #include <array>
 #include <string_view>
 
+#include "runtime/api/handlers/label_list.h"
 #include "runtime/api/json/containers/container_networks_json.h"
 #include "runtime/api/json/enum_names.h"
-#include "runtime/containers/standalone_containers.h"
 
 namespace skein {
 namespace {
@@ -26,16 +26,6 @@ Result<void> check(const Filters& filters, const char* key, const Words& known) 
   for (const std::string& value : filters.values(key))
     if (std::find(known.begin(), known.end(), value) == known.end()) return invalid_filter(key, value);
   return {};
-}
-
-Labels labels_of(const ContainerRecord& container) {
-  Labels labels;
-  for (const auto& [key, value] : container_labels(container)) {
-    Label* label = labels.Add();
-    label->set_key(key);
-    label->set_value(value);
-  }
-  return labels;
 }
 
 template <class Ranges>
@@ -106,7 +96,7 @@ bool ContainerFilters::wants(const ContainerRecord& container) const {
   const bool in_time = container.created < before_ && since_ < container.created;
   const bool of_kind = !filters_.has("is-task") || is_standalone(container) != tasks_;
   return named && in_time && of_kind && filters_.matches("id", container.id) &&
-         filters_.exact("isolation", "default") && filters_.labels("label", labels_of(container)) &&
+         filters_.exact("isolation", "default") && filters_.labels("label", label_list(container_labels(container))) &&
          is_in_state(container) && is_of_image(container) && is_on_network(container) && has_volume(container) &&
          has_port(container);
 }

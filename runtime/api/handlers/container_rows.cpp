@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "runtime/api/json/containers/container_json.h"
-#include "runtime/containers/standalone_containers.h"
 #include "runtime/containers/standalone_spec.h"
 
 namespace skein {

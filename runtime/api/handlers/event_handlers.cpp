@@ -1,10 +1,10 @@
 #include <algorithm>
-#include <array>
 #include <cstdint>
 #include <deque>
 
 #include "events/views/log_times.h"
 #include "runtime/api/handlers/handlers.h"
+#include "runtime/api/handlers/label_list.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/streams/event_narrator.h"
 #include "runtime/api/streams/node_notices.h"
@@ -71,23 +71,14 @@ bool is_event(const Filters& filters, const std::string& action) {
   return filters.exact("event", action) || filters.exact("event", action.substr(0, action.find(':')));
 }
 
-bool has_label(const Filters& filters, const Notice& notice) {
-  Labels labels;
-  for (const auto& [key, value] : notice.attributes) {
-    Label* label = labels.Add();
-    label->set_key(key);
-    label->set_value(value);
-  }
-  return filters.labels("label", labels);
-}
-
 bool wanted(const EventQuestion& question, const Notice& notice) {
   const Filters& filters = question.filters;
   const bool objects =
       std::ranges::all_of(object_types(), [&](const char* type) { return of_object(filters, type, notice); });
   return objects && of_image(filters, notice) && filters.exact("type", notice.type) &&
          is_event(filters, notice.action) && filters.exact("scope", notice.swarm ? "swarm" : "local") &&
-         has_label(filters, notice) && (!question.since || notice.at_ns >= question.since->ns) &&
+         filters.labels("label", label_list(notice.attributes)) &&
+         (!question.since || notice.at_ns >= question.since->ns) &&
          (!question.until || notice.at_ns <= question.until->ns);
 }
 

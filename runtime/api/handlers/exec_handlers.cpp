@@ -1,4 +1,5 @@
 // docker exec: more processes inside running containers, by an upgraded connection; and the size of terminals.
+#include "events/base/text.h"
 #include "runtime/api/handlers/handlers.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/streams/log_frames.h"
@@ -12,12 +13,6 @@ TerminalSize size_of(const JsonReader& from) {
   const nlohmann::json size = json_or_null(from.raw("ConsoleSize"));
   const bool given = size.is_array() && size.size() == 2 && size[0].is_number() && size[1].is_number();
   return given ? TerminalSize{size[0].get<std::uint16_t>(), size[1].get<std::uint16_t>()} : TerminalSize{};
-}
-
-std::string command_line(const std::vector<std::string>& argv) {
-  std::string line;
-  for (const std::string& word : argv) line += (line.empty() ? "" : " ") + word;
-  return line;
 }
 
 Result<Response> create_exec(const ApiContext& context, const Request& request) {
@@ -38,7 +33,7 @@ Result<Response> create_exec(const ApiContext& context, const Request& request) 
                    .size = size_of(from)};
   if (auto fine = fault.result(); !fine) return fine.refusal();
   if (auto keys = detach_keys(exec.detach_keys, exec.tty); !keys) return keys.refusal();
-  const std::string command = "exec_create: " + command_line(exec.argv);
+  const std::string command = "exec_create: " + join_text(exec.argv, " ");
   auto id = context.live.make_exec(request.capture("id"), std::move(exec));
   if (!id) return id.refusal();
   if (const auto container = context.containers.find(request.capture("id")))
@@ -83,7 +78,7 @@ Result<Response> start_exec(const ApiContext& context, const Request& request) {
                    "Error: Exec command " + exec->id + (exec->running ? " is already running" : " has already run")};
   if (size.rows == 0) size = exec->request.size;
   if (const auto container = context.containers.find(exec->container_id))
-    context.notify(*container, "exec_start: " + command_line(exec->request.argv), {{"execID", exec->id}});
+    context.notify(*container, "exec_start: " + join_text(exec->request.argv, " "), {{"execID", exec->id}});
   if (detach) {
     auto started = start_in_turn(context, *exec, false, size);
     if (!started) return started.refusal();

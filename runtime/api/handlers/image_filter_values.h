@@ -8,16 +8,6 @@
 
 namespace skein {
 
-inline Labels labels_of(const Image& image) {
-  Labels labels;
-  for (const auto& [key, value] : image.config.labels) {
-    Label* label = labels.Add();
-    label->set_key(key);
-    label->set_value(value);
-  }
-  return labels;
-}
-
 inline std::int64_t created_ns(const Image& image) {
   const auto time = query_time(image.created);
   return time && *time ? (*time)->ns : image.created_s * kSecondNs;

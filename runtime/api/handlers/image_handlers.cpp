@@ -8,6 +8,7 @@
 #include "events/domain/image_pins.h"
 #include "runtime/api/handlers/handlers.h"
 #include "runtime/api/handlers/image_filter_values.h"
+#include "runtime/api/handlers/label_list.h"
 #include "runtime/api/handlers/layer_shares.h"
 #include "runtime/api/image_resolution.h"
 #include "runtime/api/query_time.h"
@@ -59,7 +60,7 @@ bool wanted(const ImageQuestion& question, const Image& image) {
   const bool named = !question.filters.has("reference") || !image.tags.empty() || !image.digests.empty();
   const bool is_dangling = image.tags.empty() && !image.intermediate;
   const bool dangles = !question.filters.has("dangling") || is_dangling == question.dangling;
-  return named && dangles && question.filters.labels("label", labels_of(image)) &&
+  return named && dangles && question.filters.labels("label", label_list(image.config.labels)) &&
          created_ns(image) < question.before_ns && created_ns(image) > question.since_ns;
 }
 

@@ -10,6 +10,7 @@
 #include "events/domain/settings.h"
 #include "runtime/api/handlers/handlers.h"
 #include "runtime/api/handlers/image_filter_values.h"
+#include "runtime/api/handlers/label_list.h"
 #include "runtime/api/handlers/prune_failure.h"
 #include "runtime/containers/image_removal_locks.h"
 #include "runtime/query/recent_images.h"
@@ -170,7 +171,7 @@ Result<Response> prune_images(const ApiContext& context, const Request& request)
   if (!needed) return needed.refusal();
   for (const Image& image : children_first(context.images.list())) {
     const bool kept = image.intermediate || (*dangling && !image.tags.empty()) || created_ns(image) >= until->ns;
-    if (kept || !filters->labels("label", labels_of(image))) continue;
+    if (kept || !filters->labels("label", label_list(image.config.labels))) continue;
     const bool is_used = used.contains(image.id);
     if (is_used && spare_names(context, image).empty()) continue;
     if (!permit_of(request).ask_to_prune("image rm", object_of(image))) continue;

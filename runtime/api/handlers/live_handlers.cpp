@@ -1,11 +1,10 @@
 // docker kill, stop, restart, rm and wait, docker top and stats. The service of a task's container sees an end like any
 // other and replaces it.
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 #include <csignal>
-#include <optional>
 
+#include "events/base/text.h"
 #include "runtime/api/handlers/container_commands.h"
 #include "runtime/api/handlers/handlers.h"
 #include "runtime/api/json/containers/container_json.h"
@@ -45,11 +44,10 @@ Result<ContainerCommand> stop_command(LiveCommand kind, const ContainerRecord& c
   if (!signal.empty() && (order.signal = signal_number(signal)) == 0)
     return Refusal{Errc::invalid, "invalid signal: " + signal};
   if (seconds.empty()) return order;
-  std::int64_t value = 0;
-  const auto [end, error] = std::from_chars(seconds.data(), seconds.data() + seconds.size(), value);
-  if (error != std::errc{} || end != seconds.data() + seconds.size() || value > kGraceSecondsMax)
+  const auto value = parse_number<std::int64_t>(seconds);
+  if (!value || *value > kGraceSecondsMax)
     return Refusal{Errc::invalid, "invalid t '" + seconds + "': not a number of seconds"};
-  order.grace_ms = std::max<std::int64_t>(value, -1) * 1000;
+  order.grace_ms = std::max<std::int64_t>(*value, -1) * 1000;
   return order;
 }
 

@@ -2,8 +2,7 @@
 // container come in frames, and an empty frame ends them, so that the client can tell their end from a failure.
 #include <fcntl.h>
 
-#include <charconv>
-
+#include "events/base/text.h"
 #include "runtime/api/handlers/handlers.h"
 #include "runtime/api/streams/log_frames.h"
 #include "runtime/api/streams/stream_pump.h"
@@ -14,10 +13,8 @@ namespace {
 
 Result<Response> connect_to_port(const ApiContext& context, const Request& request) {
   const std::string_view typed = request.capture("port");
-  std::uint16_t port = 0;
-  const auto [end, error] = std::from_chars(typed.begin(), typed.end(), port);
-  if (error != std::errc{} || end != typed.end() || port == 0)
-    return invalid("invalid port \"" + std::string{typed} + "\": expected a number from 1 to 65535");
+  const std::uint16_t port = parse_number<std::uint16_t>(typed).value_or(0);
+  if (port == 0) return invalid("invalid port \"" + std::string{typed} + "\": expected a number from 1 to 65535");
   const auto container = context.containers.find(request.capture("id"));
   if (!container) return container.refusal();
   if (!container->running) return Refusal{Errc::conflict, "container " + container->id + " is not running"};

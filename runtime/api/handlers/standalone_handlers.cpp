@@ -1,5 +1,6 @@
 // docker create, start and container prune: containers of this node alone. What else they have in common with tasks'
 // containers is in live_handlers.cpp and exec_handlers.cpp.
+#include "events/base/text.h"
 #include "runtime/api/api_version.h"
 #include "runtime/api/handlers/cluster_volume_calls.h"
 #include "runtime/api/handlers/container_uses.h"
@@ -23,9 +24,7 @@ namespace {
 
 // [a-zA-Z0-9][a-zA-Z0-9_.-]+
 bool is_name(const std::string& name) {
-  const auto plain = [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; };
-  return name.size() > 1 && plain(name.front()) &&
-         std::all_of(name.begin(), name.end(), [&](char c) { return plain(c) || c == '_' || c == '.' || c == '-'; });
+  return name.size() >= 2 && is_alphanumeric(name.front()) && is_alphanumeric_or(name, "_.-");
 }
 
 Result<std::string> name_for(const ApiContext& context, std::string typed) {

@@ -6,6 +6,7 @@
 #include "runtime/api/api_version.h"
 #include "runtime/api/handlers/cluster_volume_calls.h"
 #include "runtime/api/handlers/handlers.h"
+#include "runtime/api/handlers/label_list.h"
 #include "runtime/api/handlers/prune_failure.h"
 #include "runtime/api/json/json_reader.h"
 #include "runtime/api/json/unsupported.h"
@@ -15,15 +16,6 @@
 
 namespace skein {
 namespace {
-
-Labels as_labels(const std::map<std::string, std::string>& pairs) {
-  Labels labels;
-  for (const auto& [key, value] : pairs) {
-    labels.Add()->set_key(key);
-    labels.rbegin()->set_value(value);
-  }
-  return labels;
-}
 
 std::map<std::string, std::string> as_map(const Labels& labels) {
   std::map<std::string, std::string> out;
@@ -54,7 +46,7 @@ Result<Response> list_volumes(const ApiContext& context, const Request& request)
     if (is_pool && of_cluster.contains(volume.name)) continue;
     const bool fits = !filters->has("dangling") ||
                       (is_pool || users.contains(volume.name) || context.volumes.is_owned(volume.name)) != *dangling;
-    if (fits && filters->matches("name", volume.name) && filters->labels("label", as_labels(volume.labels)))
+    if (fits && filters->matches("name", volume.name) && filters->labels("label", label_list(volume.labels)))
       out.push_back(volume_to_json(volume));
   }
   for (const ClusterVolumePtr& each : survey.volumes)
@@ -148,7 +140,7 @@ Result<Response> prune_volumes(const ApiContext& context, const Request& request
                         [](const Volume& each) { return !each.labels.contains(volume::kUnfinishedLabel); });
   for (const Volume& volume : volumes) {
     if (users.contains(volume.name) || marks_unfinished_volume(context, volume) || !(*all || volume.anonymous) ||
-        !filters->labels("label", as_labels(volume.labels)) || context.volumes.is_owned(volume.name))
+        !filters->labels("label", label_list(volume.labels)) || context.volumes.is_owned(volume.name))
       continue;
     if (!permit_of(request).ask_to_prune("volume rm", object_of(volume))) continue;
     const std::uint64_t bytes = context.volumes.size_bytes(volume.name);

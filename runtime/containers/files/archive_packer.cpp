@@ -14,7 +14,6 @@
 #include <array>
 #include <cerrno>
 
-#include "events/base/check.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/images/archive/tar_reader.h"
 

@@ -56,8 +56,7 @@ void VolumeAbsences::forget(const std::string& name) const { ::unlink((folder_ +
 
 void VolumeAbsences::note_restore(const std::string& node_id, std::uint64_t last_index,
                                   const std::vector<std::string>& present) const {
-  std::error_code ignored;
-  std::filesystem::remove_all(folder_ + "/had", ignored);
+  discard_path(folder_ + "/had");
   for (const std::string& name : present) write("/had", name, {});
   write({}, "restored", fmt::format("{} {}\n", node_id, last_index));
 }

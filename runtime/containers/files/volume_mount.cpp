@@ -11,13 +11,12 @@
 
 #include <array>
 #include <cerrno>
-#include <fstream>
 #include <iterator>
 #include <memory>
-#include <optional>
 #include <sstream>
 #include <string_view>
 
+#include "events/base/files.h"
 #include "events/base/unique_fd.h"
 #include "runtime/containers/files/root_fs.h"
 #include "runtime/containers/files/volume_file.h"
@@ -152,8 +151,7 @@ std::string field(const std::string& text) {
 }
 
 std::string credentials_text(const std::string& path) {
-  std::ifstream file{path};
-  std::string text{std::istreambuf_iterator<char>{file}, {}};
+  std::string text = read_text(path);
   while (text.ends_with('\n')) text.pop_back();
   return text;
 }

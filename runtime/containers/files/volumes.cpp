@@ -14,6 +14,7 @@
 #include <filesystem>
 
 #include "events/base/files.h"
+#include "events/base/text.h"
 #include "runtime/containers/drivers/driver_volumes.h"
 #include "runtime/containers/files/disk_use.h"
 #include "runtime/containers/files/known_volumes.h"
@@ -102,11 +103,7 @@ Result<Volume> read_volume(const std::string& name, const std::string& dir, Opti
 }  // namespace
 
 bool is_volume_name(const std::string& name) {
-  const auto is_word = [](char c) {
-    return (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-  };
-  const auto allowed = [&](char c) { return is_word(c) || c == '_' || c == '.' || c == '-'; };
-  return name.size() >= 2 && is_word(name.front()) && std::all_of(name.begin(), name.end(), allowed);
+  return name.size() >= 2 && is_alphanumeric(name.front()) && is_alphanumeric_or(name, "_.-");
 }
 
 bool has_other_driver(const std::vector<Mount>& mounts) {

@@ -41,11 +41,6 @@ bool read_gap(std::istringstream& fields, OutputGap& gap) {
   return true;
 }
 
-void remove_kept_path(const std::string& path) {
-  std::error_code ignored;
-  std::filesystem::remove_all(path, ignored);
-}
-
 }  // namespace
 
 const char* text_of(OutputGap::Cause cause) {
@@ -92,7 +87,7 @@ void KeptOutput::load() {
     const bool is_task = entry.is_directory(ignored);
     if (is_task) fields >> task.task_id >> task.slot >> task.created.ns >> task.ended.ns;
     if (!read_gap(fields, task.gap))
-      remove_kept_path(entry.path());  // half made
+      discard_path(entry.path());  // half made
     else if (is_task)
       tasks.push_back(std::move(task));
     else if (OutputGap& gap = services_[task.service_id].gap; task.gap.until > gap.until)
@@ -133,7 +128,7 @@ void KeptOutput::keep(const Container& container) {
     if (expires_first) drop_expired();
     drop_excess();
   });
-  remove_kept_path(half_made);
+  discard_path(half_made);
 }
 
 // Each task counts a least share of the budget, which bounds their number.
@@ -156,7 +151,7 @@ void KeptOutput::drop_oldest(const std::string& service_id, OutputGap::Cause cau
   service.bytes -= task.bytes;
   bytes_ -= task.bytes;
   service_of_.erase(task.task_id);
-  remove_kept_path(folder_of(task));
+  discard_path(folder_of(task));
 }
 
 void KeptOutput::note_gap(const std::string& service_id, OutputGap gap) {
@@ -164,7 +159,7 @@ void KeptOutput::note_gap(const std::string& service_id, OutputGap gap) {
     const auto oldest = std::ranges::min_element(services_, {}, [](const auto& each) {
       return std::pair{!each.second.tasks.empty(), each.second.gap.until};
     });
-    remove_kept_path(file_of(oldest->first, oldest->second.gap));
+    discard_path(file_of(oldest->first, oldest->second.gap));
     services_.erase(oldest);
   }
   OutputGap& known = services_[service_id].gap;
@@ -201,7 +196,7 @@ void KeptOutput::drop_expired() {
 void KeptOutput::clear() {
   if (::access(folder_.c_str(), F_OK) != 0) return;
   owner_.call([this] {
-    remove_kept_path(folder_);
+    discard_path(folder_);
     services_.clear();
     service_of_.clear();
     bytes_ = 0;

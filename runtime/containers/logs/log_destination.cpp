@@ -2,11 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
-#include <optional>
-#include <sstream>
 #include <string_view>
 #include <utility>
+
+#include "events/base/text.h"
 
 namespace skein {
 namespace {
@@ -19,21 +18,6 @@ constexpr const char* kJournalSocket = "/run/systemd/journal/socket";
 constexpr const char* kLocalSyslog = "/dev/log";
 constexpr std::uint16_t kSyslogPort = 514;
 
-std::optional<int> number(const std::string& text) {
-  int value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size() || text.empty()) return std::nullopt;
-  return value;
-}
-
-std::vector<std::string> split(const std::string& text) {
-  std::vector<std::string> out;
-  std::istringstream in{text};
-  for (std::string word; std::getline(in, word, ',');)
-    if (!word.empty()) out.push_back(word);
-  return out;
-}
-
 // "udp://host:port" -> "udp", "host:port".
 std::pair<std::string, std::string> split_address(const std::string& address) {
   const auto at = address.find("://");
@@ -45,7 +29,7 @@ std::pair<std::string, std::string> split_address(const std::string& address) {
 bool put_endpoint(LogDestination& into, std::string text) {
   const auto colon = text.rfind(':');
   if (colon == std::string::npos || text.ends_with(']')) return false;
-  const auto port = number(text.substr(colon + 1));
+  const auto port = parse_number<int>(text.substr(colon + 1));
   text.resize(colon);
   if (!port || *port <= 0 || *port > 65535 || text.empty()) return false;
   if (text.front() == '[' && text.back() == ']') text = text.substr(1, text.size() - 2);
@@ -59,9 +43,9 @@ Result<bool> apply_common(LogDestination& into, const std::string& key, const st
   if (key == "tag")
     into.tag = value.empty() ? into.tag : value;
   else if (key == "labels")
-    into.labels = split(value);
+    into.labels = split_items(value, ",");
   else if (key == "env")
-    into.env = split(value);
+    into.env = split_items(value, ",");
   else if (key == "labels-regex")
     into.labels_regex = value;
   else if (key == "env-regex")
@@ -95,12 +79,12 @@ Result<void> apply_gelf(LogDestination& into, const std::string& key, const std:
     if (found == kTypes.end()) return bad();
     into.packing = found->second;
   } else if (key == "gelf-compression-level") {
-    const auto level = number(value);
+    const auto level = parse_number<int>(value);
     if (!level || *level < -1 || *level > 9) return bad();
     into.packing_level = *level;
   } else if (key == "gelf-tcp-max-reconnect" || key == "gelf-tcp-reconnect-delay") {
     if (into.carrier != Carrier::tcp) return invalid("\"" + key + "\" is only valid for TCP");
-    const auto count = number(value);
+    const auto count = parse_number<int>(value);
     if (!count || *count < 0) return invalid("\"" + key + "\" must be a positive integer");
     if (key == "gelf-tcp-reconnect-delay") into.retry_delay_ms = std::max<std::int64_t>(*count, 1) * 1000;
   } else {
@@ -138,7 +122,7 @@ Result<int> parse_facility(const std::string& text) {
                                                        "lpr",    "news",   "uucp",   "cron",   "authpriv", "ftp",
                                                        "",       "",       "",       "",       "local0",   "local1",
                                                        "local2", "local3", "local4", "local5", "local6",   "local7"};
-  const auto value = number(text);
+  const auto value = parse_number<int>(text);
   if (value && *value >= 0 && *value <= 23) return *value;
   const auto found = std::find(kNames.begin(), kNames.end(), text);
   if (text.empty() || found == kNames.end()) return invalid("invalid syslog facility");

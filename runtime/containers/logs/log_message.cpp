@@ -8,11 +8,14 @@
 #include <algorithm>
 #include <array>
 #include <cctype>
+#include <cstring>
 #include <ctime>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "events/base/clock.h"
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 #include "runtime/containers/random_hex.h"
 #include "runtime/input/pattern.h"
@@ -34,12 +37,6 @@ int level_of(const LogLine& line) { return line.error_stream ? kErrorLevel : kIn
 std::string short_id(const std::string& id) {
   const auto from = id.starts_with("sha256:") ? std::size_t{7} : 0;
   return id.substr(from, 12);
-}
-
-std::string command_line(const ContainerRecord& container) {
-  std::string out;
-  for (const auto& word : container.argv) out += (out.empty() ? "" : " ") + word;
-  return out;
 }
 
 // Keys that were named, or match the expression.
@@ -96,22 +93,14 @@ void put_field(std::string& into, const std::string& name, std::string_view valu
   into.append(value) += '\n';
 }
 
-std::string time_text(std::tm parts, const char* form) {
-  char text[64];
-  return {text, std::strftime(text, sizeof text, form, &parts)};
-}
-
-std::string utc(WallTime at) {
-  const std::time_t seconds = at.ns / 1'000'000'000;
-  std::tm parts{};
-  return time_text(*::gmtime_r(&seconds, &parts), "%Y-%m-%dT%H:%M:%S");
-}
+std::string utc(WallTime at) { return rfc3339(at).substr(0, std::strlen("2026-01-02T03:04:05")); }
 
 // Without a zone a receiver takes it for its own time, which is the node's (RFC 3164, 4.1.2).
 std::string local_time(WallTime at) {
   const std::time_t seconds = at.ns / 1'000'000'000;
   std::tm parts{};
-  return time_text(*::localtime_r(&seconds, &parts), "%b %e %H:%M:%S");
+  char text[64];
+  return {text, std::strftime(text, sizeof text, "%b %e %H:%M:%S", ::localtime_r(&seconds, &parts))};
 }
 
 }  // namespace
@@ -120,9 +109,12 @@ LogMessages::LogMessages(LogDestination destination, const ContainerRecord& cont
     : destination_{std::move(destination)}, host_{std::move(host)}, tag_{expand_tag(destination_.tag, container)} {
   extra_ = extra_of(destination_, container);
   if (destination_.form == Form::gelf)
-    about_ = {{"_container_id", container.id},         {"_container_name", container.name},
-              {"_image_id", container.image_id},       {"_image_name", container.image},
-              {"_command", command_line(container)},   {"_tag", tag_},
+    about_ = {{"_container_id", container.id},
+              {"_container_name", container.name},
+              {"_image_id", container.image_id},
+              {"_image_name", container.image},
+              {"_command", join_text(container.argv, " ")},
+              {"_tag", tag_},
               {"_created", rfc3339(container.created)}};
   else
     about_ = {{"CONTAINER_ID", short_id(container.id)}, {"CONTAINER_ID_FULL", container.id},
@@ -195,7 +187,7 @@ std::string expand_tag(const std::string& tag, const ContainerRecord& container)
                                                  {"ImageID", short_id(container.image_id)},
                                                  {"ImageFullID", container.image_id},
                                                  {"ImageName", container.image},
-                                                 {"Command", command_line(container)},
+                                                 {"Command", join_text(container.argv, " ")},
                                                  {"DaemonName", "docker"}};
   static const RE2 kWord{R"(\{\{\s*\.(\w+)\s*\}\})"};
   std::string out;

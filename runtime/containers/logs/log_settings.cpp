@@ -1,11 +1,10 @@
 #include "runtime/containers/logs/log_settings.h"
 
 #include <array>
-#include <cctype>
-#include <charconv>
 #include <string_view>
 
 #include "events/base/sizes.h"
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 #include "runtime/containers/logs/log_destination.h"
 #include "runtime/input/pattern.h"
@@ -24,10 +23,8 @@ Result<bool> parse_flag(const std::string& key, const std::string& value) {
 }
 
 Result<int> parse_count(const std::string& value) {
-  int count = 0;
-  const auto [end, error] = std::from_chars(value.data(), value.data() + value.size(), count);
-  if (error != std::errc{} || end != value.data() + value.size() || count < 1)
-    return Refusal{Errc::invalid, "max-file cannot be less than 1"};
+  const int count = parse_number<int>(value).value_or(0);
+  if (count < 1) return Refusal{Errc::invalid, "max-file cannot be less than 1"};
   if (count > 1000) return Refusal{Errc::invalid, "max-file cannot be more than 1000"};
   return count;
 }

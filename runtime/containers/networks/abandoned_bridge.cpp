@@ -5,8 +5,9 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <fstream>
 
+#include "events/base/ascii.h"
+#include "events/base/files.h"
 #include "netmesh/kernel/links.h"
 
 namespace skein {
@@ -20,9 +21,7 @@ std::string network_of(const std::filesystem::path& process) {
 bool is_other_engine(const std::filesystem::path& process, const std::string& network) {
   const std::string id = process.filename();
   if (id == "self" || id == "thread-self" || id == std::to_string(::getpid())) return false;
-  std::ifstream file{process / "comm"};
-  std::string name;
-  std::getline(file, name);
+  const std::string name = trimmed(read_text(process / "comm"));
   return (name == "dockerd" || name == "skeind") && network_of(process) == network;
 }
 

@@ -1,7 +1,6 @@
 #include "runtime/containers/networks/network_choice.h"
 
 #include <algorithm>
-#include <optional>
 #include <utility>
 
 #include "events/domain/ip_prefix.h"

@@ -1,20 +1,16 @@
 #include "runtime/containers/networks/own_networks.h"
 
-#include <openssl/sha.h>
 #include <spdlog/spdlog.h>
 
 #include "actors/plan/network/swarm_networks.h"
 #include "events/base/text_encoding.h"
+#include "events/store/chain.h"
 #include "runtime/containers/standalone_spec.h"
 
 namespace skein {
 namespace {
 
-std::string hex_id(const std::string& text) {
-  unsigned char digest[SHA256_DIGEST_LENGTH];
-  SHA256(reinterpret_cast<const unsigned char*>(text.data()), text.size(), digest);
-  return hex({reinterpret_cast<const char*>(digest), sizeof digest});
-}
+std::string hex_id(const std::string& text) { return hex(view(sha256(text))); }
 
 // The network in the form of `network ls` and inspect.
 LocalNetwork shown(const Network& network, const std::string& id) {

@@ -5,9 +5,9 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include <filesystem>
 #include <fstream>
 
+#include "events/base/files.h"
 #include "events/base/unique_fd.h"
 #include "runtime/system/process.h"
 
@@ -48,18 +48,13 @@ constexpr const char* kRules = R"(
 }
 )";
 
-bool exists(const std::string& path) {
-  std::error_code ignored;
-  return std::filesystem::exists(path, ignored);
-}
-
 }  // namespace
 
-bool AppArmor::is_used(const Places& places) { return exists(places.kernel) && exists(places.parser); }
+bool AppArmor::is_used(const Places& places) { return path_exists(places.kernel) && path_exists(places.parser); }
 
 Result<std::string> AppArmor::profile_for(const Privileges& privileges) {
   const std::string& mode = privileges.apparmor_mode();
-  if (mode == "disabled" || !exists(places_.kernel)) return std::string{};
+  if (mode == "disabled" || !path_exists(places_.kernel)) return std::string{};
   if (mode == "custom") return privileges.apparmor_profile();
   if (!is_used(places_)) return std::string{};
   const auto load = [this] { return is_loaded(kDefaultProfile) ? Result<void>{} : load_default(); };
@@ -79,7 +74,7 @@ bool AppArmor::is_loaded(const std::string& profile) const {
 // The rules are written for version 3.0 of the language; in later versions, "network" does not include unix sockets.
 std::string AppArmor::default_text() const {
   const auto macro = [&](const char* path, const char* line, const char* otherwise = "") {
-    return exists(places_.macros + path) ? line : otherwise;
+    return path_exists(places_.macros + path) ? line : otherwise;
   };
   return fmt::format("{}{}profile {} flags=(attach_disconnected,mediate_deleted) {{\n{}{}",
                      macro("/abi/3.0", "abi <abi/3.0>,\n"),

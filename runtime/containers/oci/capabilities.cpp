@@ -4,8 +4,9 @@
 
 #include <algorithm>
 #include <array>
-#include <cctype>
 #include <string_view>
+
+#include "events/base/ascii.h"
 
 namespace skein {
 namespace {
@@ -63,9 +64,8 @@ bool has(const List& list, std::string_view name) {
   return std::find(list.begin(), list.end(), name) != list.end();
 }
 
-std::string normalized(std::string name) {
-  std::transform(name.begin(), name.end(), name.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+std::string normalized(const std::string& typed) {
+  const std::string name = upper_case(typed);
   return name == "ALL" || name.starts_with("CAP_") ? name : "CAP_" + name;
 }
 

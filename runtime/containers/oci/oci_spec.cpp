@@ -1,9 +1,9 @@
 #include "runtime/containers/oci/oci_spec.h"
 
 #include <algorithm>
-#include <cctype>
 #include <nlohmann/json.hpp>
 
+#include "events/base/ascii.h"
 #include "runtime/containers/oci/capabilities.h"
 #include "runtime/containers/oci/masked_paths.h"
 #include "runtime/containers/standalone_spec.h"
@@ -25,8 +25,7 @@ json resources(const ContainerFacts& facts) {
 json rlimits(const ContainerFacts& facts) {
   json out = json::array();
   const auto add = [&](const Ulimit& limit) {
-    std::string type = "RLIMIT_";
-    for (const unsigned char c : limit.name()) type += static_cast<char>(std::toupper(c));
+    const std::string type = "RLIMIT_" + upper_case(limit.name());
     const auto value = [](std::int64_t v) { return v < 0 ? ~std::uint64_t{0} : static_cast<std::uint64_t>(v); };
     const json entry = {{"type", type}, {"soft", value(limit.soft())}, {"hard", value(limit.hard())}};
     const auto same = std::find_if(out.begin(), out.end(), [&](const json& each) { return each["type"] == type; });

@@ -4,13 +4,11 @@
 #include <string.h>
 
 #include <algorithm>
-#include <cctype>
-#include <charconv>
 #include <cstdlib>
 #include <filesystem>
 #include <map>
 
-#include "runtime/containers/oci/run_options.h"
+#include "events/base/text.h"
 #include "runtime/containers/standalone_containers.h"
 
 namespace skein {
@@ -44,10 +42,7 @@ class ProcessVariables {
 void add_generic(const AssignedTask& task, ProcessVariables& env) {
   std::map<std::string, std::string> values;
   for (const GenericResource& item : task.generic()) {
-    std::string key = "DOCKER_RESOURCE_" + item.kind();
-    std::transform(key.begin(), key.end(), key.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
-    std::string& value = values[key];
+    std::string& value = values["DOCKER_RESOURCE_" + upper_case(item.kind())];
     value += (value.empty() ? "" : ",") + (item.name().empty() ? std::to_string(item.count()) : item.name());
   }
   for (const auto& [key, value] : values) env.set(key + "=" + value);
@@ -120,14 +115,8 @@ void add_missing(const std::vector<std::string>& more, std::vector<std::string>&
 
 int signal_number(const std::string& typed) {
   if (typed.empty()) return SIGTERM;
-  int value = 0;
-  const auto* end = typed.data() + typed.size();
-  if (const auto [at, error] = std::from_chars(typed.data(), end, value); error == std::errc{} && at == end) {
-    return value > 0 && value < NSIG ? value : 0;
-  }
-  std::string name = typed;
-  std::transform(name.begin(), name.end(), name.begin(),
-                 [](unsigned char c) { return static_cast<char>(std::toupper(c)); });
+  if (const auto value = parse_number<int>(typed)) return *value > 0 && *value < NSIG ? *value : 0;
+  std::string name = upper_case(typed);
   if (name.starts_with("SIG")) name.erase(0, 3);
   for (int n = 1; n < SIGRTMIN; ++n) {
     const char* abbreviation = ::sigabbrev_np(n);

@@ -1,10 +1,9 @@
 #include "runtime/containers/oci/user.h"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
-#include <sstream>
 
+#include "events/base/text.h"
 #include "runtime/containers/files/root_fs.h"
 
 namespace skein {
@@ -14,45 +13,32 @@ constexpr std::uint32_t kIdMax = 0x7FFFFFFF;
 
 using ColonFields = std::vector<std::string>;
 
-ColonFields split(const std::string& text, char separator) {
-  ColonFields out;
-  std::istringstream in{text};
-  for (std::string part; std::getline(in, part, separator);) out.push_back(part);
-  return out;
-}
-
-std::optional<std::uint32_t> numeric_id(const std::string& text) {
-  std::uint32_t value = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (error != std::errc{} || end != text.data() + text.size() || text.empty()) return std::nullopt;
-  return value;
-}
-
 // The first line whose name (field 0) or number (field 2) is `typed`.
 std::optional<ColonFields> look_up(const std::string& file, const std::string& typed, std::size_t fields_min) {
-  for (const auto& line : split(file, '\n')) {
-    auto fields = split(line, ':');
-    if (fields.size() >= fields_min && numeric_id(fields[2]) && (fields[0] == typed || fields[2] == typed))
+  for (const auto& line : split_fields(file, '\n')) {
+    auto fields = split_fields(line, ':');
+    if (fields.size() >= fields_min && parse_number<std::uint32_t>(fields[2]) &&
+        (fields[0] == typed || fields[2] == typed))
       return fields;
   }
   return std::nullopt;
 }
 
 Result<std::uint32_t> group_id(const std::string& typed, const std::string& file) {
-  if (const auto found = look_up(file, typed, 3)) return *numeric_id((*found)[2]);
-  const auto value = numeric_id(typed);
+  if (const auto found = look_up(file, typed, 3)) return *parse_number<std::uint32_t>((*found)[2]);
+  const auto value = parse_number<std::uint32_t>(typed);
   if (!value) return Refusal{Errc::invalid, "unable to find group " + typed + ": no matching entries in group file"};
   if (*value > kIdMax) return Refusal{Errc::invalid, "uids and gids must be in range 0-2147483647"};
   return *value;
 }
 
 void add_memberships(User& user, const std::string& name, const std::string& file) {
-  for (const auto& line : split(file, '\n')) {
-    const auto fields = split(line, ':');
-    if (fields.size() < 4 || !numeric_id(fields[2])) continue;
-    const auto members = split(fields[3], ',');
+  for (const auto& line : split_fields(file, '\n')) {
+    const auto fields = split_fields(line, ':');
+    if (fields.size() < 4 || !parse_number<std::uint32_t>(fields[2])) continue;
+    const auto members = split_fields(fields[3], ',');
     if (std::find(members.begin(), members.end(), name) != members.end()) {
-      user.additional_gids.push_back(*numeric_id(fields[2]));
+      user.additional_gids.push_back(*parse_number<std::uint32_t>(fields[2]));
     }
   }
 }
@@ -60,12 +46,12 @@ void add_memberships(User& user, const std::string& name, const std::string& fil
 // Fills in uid, gid and home; the account's name, or empty if it has none.
 Result<std::string> find_account(User& user, const std::string& name, const std::string& passwd) {
   if (const auto found = look_up(passwd, name, 4)) {
-    user.uid = *numeric_id((*found)[2]);
-    user.gid = numeric_id((*found)[3]).value_or(0);
+    user.uid = *parse_number<std::uint32_t>((*found)[2]);
+    user.gid = parse_number<std::uint32_t>((*found)[3]).value_or(0);
     if (found->size() > 5 && !(*found)[5].empty()) user.home = (*found)[5];
     return (*found)[0];
   }
-  const auto value = numeric_id(name);
+  const auto value = parse_number<std::uint32_t>(name);
   if (!value) return Refusal{Errc::invalid, "unable to find user " + name + ": no matching entries in passwd file"};
   if (*value > kIdMax) return Refusal{Errc::invalid, "uids and gids must be in range 0-2147483647"};
   user.uid = *value;

@@ -10,10 +10,8 @@
 namespace skein {
 namespace {
 
-bool has_file(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
-
 CgroupSupport support_of_v1(const std::string& mount) {
-  const auto has = [&](const char* file) { return has_file(mount + "/" + file); };
+  const auto has = [&](const char* file) { return path_exists(mount + "/" + file); };
   CgroupSupport out;
   out.memory = has("memory/memory.limit_in_bytes");
   out.swap = has("memory/memory.memsw.limit_in_bytes");
@@ -43,7 +41,7 @@ CgroupSupport support_of_v2(const std::string& parent, const std::string& mount)
   CgroupSupport out;
   out.unified = true;
   out.memory = out.memory_reservation = controllers.contains("memory");
-  out.swap = has_file(mount + parent + "/memory.swap.max");
+  out.swap = path_exists(mount + parent + "/memory.swap.max");
   out.swappiness = out.oom_kill_disable = out.kernel_memory = out.kernel_memory_tcp = false;
   out.cpu_shares = out.cpu_quota = controllers.contains("cpu");
   out.cpuset = controllers.contains("cpuset");
@@ -60,7 +58,7 @@ struct Missing {
 }  // namespace
 
 CgroupSupport read_cgroup_support(const std::string& parent, const std::string& mount) {
-  return has_file(mount + "/cgroup.controllers") ? support_of_v2(parent, mount) : support_of_v1(mount);
+  return path_exists(mount + "/cgroup.controllers") ? support_of_v2(parent, mount) : support_of_v1(mount);
 }
 
 // What one of the versions never has is not worth a warning: nobody can change it.

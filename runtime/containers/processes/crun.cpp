@@ -15,7 +15,6 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
-#include <memory>
 #include <nlohmann/json.hpp>
 #include <span>
 #include <sstream>
@@ -294,11 +293,10 @@ Result<void> Crun::update(const std::string& id, const std::string& resources_fi
 }
 
 void Crun::remove(const std::string& id) const {
-  std::error_code ignored;
-  if (!fs::exists(root_ + "/" + id, ignored)) return;
+  if (!path_exists(root_ + "/" + id)) return;
   const Result<Call> call = crun({"delete", "--force", id});
   if (call) (void)run(call->process);  // whatever is left afterwards is swept up by cgroup and directory
-  fs::remove_all(root_ + "/" + id, ignored);
+  discard_path(root_ + "/" + id);
 }
 
 Result<pid_t> Crun::exec(const ExecCommand& exec) const {

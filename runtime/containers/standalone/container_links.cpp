@@ -5,8 +5,6 @@
 
 #include "events/base/ascii.h"
 #include "runtime/containers/networks/network_choice.h"
-#include "runtime/containers/oci/run_options.h"
-#include "runtime/containers/standalone_containers.h"
 
 namespace skein {
 namespace {

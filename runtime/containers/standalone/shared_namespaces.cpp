@@ -3,7 +3,6 @@
 #include <nlohmann/json.hpp>
 
 #include "events/base/ascii.h"
-#include "runtime/containers/oci/run_options.h"
 #include "runtime/containers/standalone_containers.h"
 
 namespace skein {

@@ -8,7 +8,6 @@
 #include <nlohmann/json.hpp>
 #include <vector>
 
-#include "events/base/check.h"
 #include "runtime/images/digest.h"
 #include "runtime/images/reference.h"
 

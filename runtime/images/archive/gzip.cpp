@@ -4,9 +4,6 @@
 
 #include <algorithm>
 #include <array>
-#include <vector>
-
-#include "events/base/check.h"
 
 namespace skein::images {
 namespace {

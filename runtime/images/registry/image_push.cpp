@@ -6,7 +6,6 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "events/base/check.h"
 #include "runtime/images/archive/byte_pipe.h"
 #include "runtime/images/archive/gzip.h"
 #include "runtime/images/digest.h"

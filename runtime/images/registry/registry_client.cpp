@@ -3,6 +3,7 @@
 #include <chrono>
 #include <nlohmann/json.hpp>
 
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 #include "runtime/images/digest.h"
 #include "runtime/images/json_read.h"
@@ -32,10 +33,7 @@ std::optional<Challenge> challenge_in(const HttpReply& reply) {
 }
 
 void blot_out(std::string& text, const std::string& secret) {
-  if (secret.size() < 4) return;  // too short to be told from ordinary words
-  for (std::size_t at = text.find(secret); at != std::string::npos; at = text.find(secret, at + 3)) {
-    text.replace(at, secret.size(), "***");
-  }
+  if (secret.size() >= 4) replace_text(text, secret, "***");  // a shorter one may be an ordinary word
 }
 
 }  // namespace

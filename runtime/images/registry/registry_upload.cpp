@@ -1,9 +1,7 @@
 #include "runtime/images/registry/registry_upload.h"
 
-#include <charconv>
-
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
-#include "runtime/images/registry/registry_auth.h"
 
 namespace skein::images {
 namespace {
@@ -20,9 +18,7 @@ HttpRequest request_of(const char* method, std::string url) {
 // Parses "0-1023": the number of bytes that the registry has.
 std::uint64_t end_of_range(const std::string& range) {
   const std::size_t dash = range.find('-');
-  std::uint64_t last = 0;
-  if (dash == std::string::npos) return 0;
-  std::from_chars(range.data() + dash + 1, range.data() + range.size(), last);
+  const auto last = dash == std::string::npos ? 0 : leading_number<std::uint64_t>(range.substr(dash + 1));
   return last == 0 ? 0 : last + 1;
 }
 

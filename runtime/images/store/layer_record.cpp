@@ -8,8 +8,6 @@
 #include <array>
 #include <cerrno>
 #include <charconv>
-#include <cstring>
-#include <optional>
 
 #include "runtime/images/digest.h"
 #include "runtime/images/store/files.h"

@@ -2,13 +2,12 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <string_view>
 
 #include "events/base/duration.h"
 #include "events/base/sizes.h"
+#include "events/base/text.h"
 #include "events/domain/ip_prefix.h"
-#include "runtime/containers/logs/log_settings.h"
 #include "runtime/node/daemon_config.h"
 
 namespace skein {
@@ -24,11 +23,6 @@ Refusal bad_ulimit(const std::string& typed, const std::string& why) {
   return {Errc::invalid, "invalid ulimit argument: " + typed + ": " + why};
 }
 
-bool read_limit(std::string_view text, std::int64_t& limit) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), limit);
-  return error == std::errc{} && end == text.data() + text.size() && limit >= -1;
-}
-
 // "nofile=1024:2048"; a single number sets both limits. -1: unlimited.
 Result<Ulimit> parse_ulimit(const std::string& typed) {
   const std::size_t equals = typed.find('='), colon = typed.find(':');
@@ -38,11 +32,9 @@ Result<Ulimit> parse_ulimit(const std::string& typed) {
     return bad_ulimit(typed, "invalid ulimit type: " + name);
   const std::string_view values = std::string_view{typed}.substr(equals + 1);
   const std::string_view soft_text = values.substr(0, values.find(':'));
-  std::int64_t soft = 0, hard = 0;
-  const bool is_read =
-      read_limit(soft_text, soft) &&
-      read_limit(colon == std::string::npos ? soft_text : std::string_view{typed}.substr(colon + 1), hard);
-  if (!is_read) return bad_ulimit(typed, "a limit must be a number, or -1 for unlimited");
+  const auto read = [](std::string_view text) { return parse_number<std::int64_t>(text).value_or(-2); };
+  const std::int64_t soft = read(soft_text), hard = colon == std::string::npos ? soft : read(typed.substr(colon + 1));
+  if (soft < -1 || hard < -1) return bad_ulimit(typed, "a limit must be a number, or -1 for unlimited");
   if (hard != -1 && (soft == -1 || soft > hard))
     return bad_ulimit(typed, "ulimit soft limit must be less than or equal to hard limit");
   Ulimit limit;

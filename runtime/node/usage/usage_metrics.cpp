@@ -4,7 +4,6 @@
 #include <cstdlib>
 #include <map>
 #include <string_view>
-#include <utility>
 
 #include "events/base/files.h"
 #include "runtime/node/gauge_families.h"

@@ -8,6 +8,8 @@
 #include <system_error>
 
 #include "events/base/ascii.h"
+#include "events/base/files.h"
+#include "events/base/text.h"
 #include "events/domain/backup.h"
 #include "runtime/input/json_text.h"
 #include "runtime/volumes/backup/backup_relay.h"
@@ -49,9 +51,7 @@ Result<std::string> begin_backup_run(const Restic& restic, const BackupOrder& or
   remove_keys_of_nodes(restic);
   const auto newest = restic.snapshots({"--host", host, "--tag", "volume", "--latest", "1"});
   if (!newest) return newest.refusal();
-  std::string ids;
-  for (const ResticSnapshot& each : *newest) ids += (ids.empty() ? "" : " ") + each.id.substr(0, 8);
-  return ids;
+  return join_text(*newest, " ", [](const ResticSnapshot& each) { return each.id.substr(0, 8); });
 }
 
 // restic reads a file again unless it has the path that it had in the previous snapshot. So the path is a link.
@@ -188,8 +188,7 @@ Result<std::string> run_backup_order(const BackupOrder& order, const BackupConte
 }
 
 void discard_cluster_backup(const std::string& scratch) {
-  std::error_code ignored;
-  for (const char* folder : {kClusterScratch, kRelayScratch}) std::filesystem::remove_all(scratch + folder, ignored);
+  for (const char* folder : {kClusterScratch, kRelayScratch}) discard_path(scratch + folder);
 }
 
 Result<ResticSnapshot> find_volume_backup(const Restic& restic, const std::string& id) {

@@ -9,7 +9,6 @@
 #include <functional>
 #include <memory>
 #include <system_error>
-#include <utility>
 
 #include "events/base/files.h"
 #include "events/base/fnv.h"
@@ -78,10 +77,7 @@ Result<void> send_archive(const Restic& restic, const BackupOrder& order, int so
   if (is_volume_archive(*snapshot)) return dump_volume_archive(restic, *snapshot, socket);
   if (Result<void> room = check_room_to_stage(restic, snapshot->id); !room) return room;
   const std::string folder = fmt::format("{}{}/{:x}", restic.scratch, kRelayScratch, fnv1a(order.key()));
-  const std::shared_ptr<void> cleanup{nullptr, [&folder](void*) {
-                                        std::error_code ignored;
-                                        std::filesystem::remove_all(folder, ignored);
-                                      }};
+  const std::shared_ptr<void> cleanup{nullptr, [&folder](void*) { discard_path(folder); }};
   if (Result<void> restored = restore_snapshot(restic, *snapshot, folder); !restored) return restored;
   return run_with_tar(volume_packer(folder), [socket](int archive) -> Result<void> {
     std::string part(std::size_t{1} << 18, '\0');
@@ -115,8 +111,7 @@ Result<void> fetch_through_manager(const BackupOrder& order, const std::string& 
   TransferProgram tar{volume_unpacker(folder), TransferProgram::Joined::input};
   tar.idle_max = kRelayIdleMax;
   return call_manager(gate, [&] {
-    std::error_code ignored;
-    std::filesystem::remove_all(folder + "/_data", ignored);
+    discard_path(folder + "/_data");
     return context.peers->transfer({order.manager().node_id(), order.manager().host()}, first, tar);
   });
 }

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "events/base/files.h"
 #include "runtime/containers/files/volume_file.h"
 #include "runtime/containers/files/volume_mount.h"
 #include "runtime/containers/files/volumes.h"
@@ -56,15 +57,9 @@ Result<void> create_empty_folder(const std::string& folder) {
 
 }  // namespace
 
-void PlainVolumeBackups::discard_copy() const {
-  std::error_code ignored;
-  std::filesystem::remove_all(copy_folder(), ignored);
-}
+void PlainVolumeBackups::discard_copy() const { discard_path(copy_folder()); }
 
-void PlainVolumeBackups::discard_fetch() const {
-  std::error_code ignored;
-  std::filesystem::remove_all(fetch_folder(), ignored);
-}
+void PlainVolumeBackups::discard_fetch() const { discard_path(fetch_folder()); }
 
 // ---- storing -------------------------------------------------------------------------------------------------------
 

@@ -16,10 +16,10 @@
 #include <filesystem>
 #include <sstream>
 #include <system_error>
-#include <utility>
 
 #include "events/base/ascii.h"
 #include "events/base/files.h"
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 #include "events/base/unique_fd.h"
 #include "events/domain/backup.h"
@@ -36,12 +36,6 @@ constexpr std::size_t kResticOutputBytesMax = std::size_t{64} << 20;
 constexpr std::size_t kResticErrorBytesRead = 64 * 1024;
 constexpr std::size_t kResticErrorBytesShown = 600;
 constexpr std::size_t kResticSecretBytesMin = 6;  // replacing a shorter value in ordinary words would reveal it
-
-void replace_restic_secret(std::string& text, std::string_view secret) {
-  if (secret.empty()) return;
-  for (std::size_t at = text.find(secret); at != std::string::npos; at = text.find(secret, at + 3))
-    text.replace(at, secret.size(), "***");
-}
 
 // Empty if there is none. It may contain characters that a URL should have encoded.
 std::string_view password_of_restic_url(std::string_view url) {
@@ -173,14 +167,14 @@ std::string without_repository_secrets(std::string text, const std::vector<std::
     const std::string_view value = line.substr(std::min(line.size(), name.size() + 1));
     if (name == "RESTIC_REPOSITORY" || name.ends_with("_PROXY")) {
       const std::string_view password = password_of_restic_url(value);
-      replace_restic_secret(text, password);
-      replace_restic_secret(text, percent_encode(password));
+      replace_text(text, password, "***");
+      replace_text(text, percent_encode(password), "***");
       // Go's parser of URLs quotes what precedes such a character as the port.
-      replace_restic_secret(text, password.substr(0, password.find_first_of("/?#")));
+      replace_text(text, password.substr(0, password.find_first_of("/?#")), "***");
     } else if (value.size() >= kResticSecretBytesMin && !name.ends_with("_REGION") && name != "SSL_CERT_FILE" &&
                name != backup::kHostVariable) {
-      replace_restic_secret(text, value);
-      replace_restic_secret(text, percent_encode(value));
+      replace_text(text, value, "***");
+      replace_text(text, percent_encode(value), "***");
     }
   }
   return text;

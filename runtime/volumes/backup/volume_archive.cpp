@@ -5,7 +5,6 @@
 #include <unistd.h>
 
 #include <array>
-#include <utility>
 #include <vector>
 
 #include "events/base/ascii.h"

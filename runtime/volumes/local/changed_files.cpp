@@ -12,7 +12,7 @@
 #include <cstring>
 #include <memory>
 
-#include "events/base/unique_fd.h"
+#include "events/base/files.h"
 #include "runtime/system/system_ports.h"
 
 namespace skein {
@@ -38,12 +38,6 @@ bool is_known_folder(const PassStart& previous, const std::string& path, ino_t i
 }
 
 }  // namespace
-
-Result<void> flush_file_system(const std::string& folder) {
-  const UniqueFd fd{::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-  if (fd && ::syncfs(fd.get()) == 0) return {};
-  return Refusal{Errc::fault, "cannot flush " + folder + ": " + std::strerror(errno)};
-}
 
 Result<ChangedFiles> find_changed_files(const std::string& folder, const PassStart* previous,
                                         std::chrono::nanoseconds margin, const Gate& gate) {

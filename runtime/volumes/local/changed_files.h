@@ -34,6 +34,4 @@ struct ChangedFiles {
 Result<ChangedFiles> find_changed_files(const std::string& folder, const PassStart* previous,
                                         std::chrono::nanoseconds margin, const Gate& gate);
 
-Result<void> flush_file_system(const std::string& folder);
-
 }  // namespace skein

@@ -1,6 +1,5 @@
 #include "runtime/volumes/peers/volume_peer_client.h"
 
-#include <atomic>
 #include <future>
 #include <map>
 #include <set>

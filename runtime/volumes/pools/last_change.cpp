@@ -10,6 +10,7 @@
 #include <limits>
 
 #include "events/base/clock.h"
+#include "events/base/files.h"
 #include "runtime/volumes/pools/subvolumes.h"
 
 namespace skein::pools {

@@ -8,11 +8,12 @@
 #include <fcntl.h>
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstdio>
 #include <filesystem>
 #include <utility>
 
+#include "events/base/files.h"
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 #include "runtime/containers/system_time.h"
 #include "runtime/volumes/pools/last_change.h"
@@ -101,11 +102,9 @@ Result<void> Pool::remount() {
 std::uint64_t Pool::live_epoch() const {
   constexpr std::string_view kPrefix = "live-";
   std::uint64_t highest = 0;
-  for (const std::string& name : names_in(file_.root())) {
-    std::uint64_t epoch = 0;
-    if (name.starts_with(kPrefix)) std::from_chars(name.data() + kPrefix.size(), name.data() + name.size(), epoch);
-    highest = std::max(highest, epoch);
-  }
+  for (const std::string& name : names_in(file_.root()))
+    if (name.starts_with(kPrefix))
+      highest = std::max(highest, leading_number<std::uint64_t>(name.substr(kPrefix.size())));
   return highest;
 }
 

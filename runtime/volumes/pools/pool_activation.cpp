@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <string>
 
+#include "events/base/files.h"
 #include "runtime/volumes/pools/pool.h"
 #include "runtime/volumes/pools/pool_programs.h"
 #include "runtime/volumes/pools/subvolumes.h"

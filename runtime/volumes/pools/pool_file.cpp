@@ -14,7 +14,6 @@
 #include <linux/btrfs_tree.h>
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstdio>
 #include <cstring>
 #include <limits>
@@ -25,6 +24,7 @@
 #include "events/base/files.h"
 #include "events/base/in_place_writes.h"
 #include "events/base/sizes.h"
+#include "events/base/text.h"
 #include "runtime/containers/processes/mount_namespace.h"
 #include "runtime/volumes/pools/loop_device.h"
 #include "runtime/volumes/pools/pool_programs.h"
@@ -94,17 +94,14 @@ std::uint64_t bytes_in_cache(int root) {
   const std::string text =
       read_text(fmt::format("/sys/fs/btrfs/{:02x}-{:02x}-{:02x}-{:02x}-{:02x}/allocation/data/bytes_may_use",
                             part(0, 4), part(4, 2), part(6, 2), part(8, 2), part(10, 6)));
-  std::uint64_t bytes = 0;
-  std::from_chars(text.data(), text.data() + text.size(), bytes);
-  return bytes;
+  return leading_number<std::uint64_t>(text);
 }
 
 }  // namespace
 
 bool is_plain_name(const std::string& name) {
-  const auto is_allowed = [](char c) { return is_alphanumeric(c) || c == '_' || c == '.' || c == '-'; };
   return !name.empty() && name.size() <= kPlainNameBytesMax && is_alphanumeric(name[0]) &&
-         std::ranges::all_of(name, is_allowed);
+         is_alphanumeric_or(name, "_.-");
 }
 
 std::vector<PoolName> pools_in(const std::string& folder) {

@@ -134,12 +134,6 @@ Result<void> delete_tree(const std::string& path) {
   return {};
 }
 
-Result<void> flush_file_system(const std::string& folder) {
-  const UniqueFd inside = open_folder(folder);
-  if (!inside || ::syncfs(inside.get()) != 0) return cannot("flush " + folder);
-  return {};
-}
-
 Result<void> free_deleted_subvolumes(const std::string& folder) {
   const UniqueFd inside = open_folder(folder);
   if (!inside || ::ioctl(inside.get(), BTRFS_IOC_SYNC) != 0) return cannot("flush " + folder);

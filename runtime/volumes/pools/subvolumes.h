@@ -36,9 +36,8 @@ Result<void> snapshot_subvolume(const std::string& source, const std::string& pa
 Result<void> stand_in_as_received(const std::string& source, const std::string& path);
 // Deletes a subvolume with those inside it, or anything else. It is no error if there is nothing.
 Result<void> delete_tree(const std::string& path);
-// Writes all data of the file system, and commits.
-Result<void> flush_file_system(const std::string& folder);
-// The same, and btrfs begins to free the space of deleted subvolumes, which it otherwise does twice a minute.
+// Flushes the file system, and btrfs begins to free the space of deleted subvolumes, which it otherwise does twice a
+// minute.
 Result<void> free_deleted_subvolumes(const std::string& folder);
 
 }  // namespace skein::pools

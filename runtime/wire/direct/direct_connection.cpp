@@ -13,10 +13,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdint>
-#include <cstring>
 #include <utility>
 
-#include "events/base/check.h"
 #include "events/base/host_addresses.h"
 #include "events/base/text_encoding.h"
 #include "runtime/system/host_address.h"

@@ -6,11 +6,11 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <charconv>
 #include <cstdint>
 #include <cstring>
 
 #include "events/base/host_addresses.h"
+#include "events/base/text.h"
 #include "events/base/unique_fd.h"
 #include "events/proto/wire.grpc.pb.h"
 #include "runtime/wire/channel.h"
@@ -75,12 +75,10 @@ std::optional<std::chrono::nanoseconds> ahead(const grpc::ClientContext& context
   const auto& said = context.GetServerInitialMetadata();
   const auto found = said.find(kClockKey);
   if (found == said.end()) return std::nullopt;
-  std::int64_t theirs = 0;
-  const grpc::string_ref& text = found->second;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), theirs);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  if (theirs > answered.ns) return std::chrono::nanoseconds{theirs - answered.ns};
-  return std::chrono::nanoseconds{std::min(theirs - asked.ns, std::int64_t{0})};
+  const auto theirs = parse_number<std::int64_t>({found->second.data(), found->second.size()});
+  if (!theirs) return std::nullopt;
+  if (*theirs > answered.ns) return std::chrono::nanoseconds{*theirs - answered.ns};
+  return std::chrono::nanoseconds{std::min(*theirs - asked.ns, std::int64_t{0})};
 }
 
 void greet(const std::string& addr, const Clock& clock, ManagerPath& path) {

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 
 #include <array>
-#include <filesystem>
 #include <istream>
 #include <iterator>
 #include <ostream>
@@ -11,6 +10,7 @@
 #include <streambuf>
 #include <utility>
 
+#include "events/base/files.h"
 #include "events/base/text_encoding.h"
 #include "events/base/text_file.h"
 #include "runtime/build/build_extras.h"
@@ -50,23 +50,18 @@ class BuildBody : public std::streambuf {
   Result<void> outcome_;
 };
 
-bool has_file(const std::string& path) {
-  std::error_code ignored;
-  return std::filesystem::exists(path, ignored);
-}
-
 // Empty: it is no file.
 std::string dockerfile_path(const BuildOrder& order) {
   if (order.dockerfile_text || order.dockerfile == "-") return {};
   if (!order.dockerfile.empty()) return order.dockerfile;
   const std::string usual = order.context + "/Dockerfile", lower = order.context + "/dockerfile";
-  return !has_file(usual) && has_file(lower) ? lower : usual;
+  return !path_exists(usual) && path_exists(lower) ? lower : usual;
 }
 
 Result<std::set<std::string>> context_names(const std::string& context, const std::string& dockerfile) {
-  const bool has_own_rules = !dockerfile.empty() && has_file(dockerfile + ".dockerignore");
+  const bool has_own_rules = !dockerfile.empty() && path_exists(dockerfile + ".dockerignore");
   const std::string path = has_own_rules ? dockerfile + ".dockerignore" : context + "/.dockerignore";
-  const auto text = has_file(path) ? read_bytes(path) : std::string{};
+  const auto text = path_exists(path) ? read_bytes(path) : std::string{};
   const auto rules = text ? build::IgnoreRules::parse(*text) : text.refusal();
   if (!rules) return invalid(path + ": " + rules.refusal().text);
   build::GlobMatcher matcher;

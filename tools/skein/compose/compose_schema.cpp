@@ -1,13 +1,13 @@
 #include "tools/skein/compose/compose_schema.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 
 #include <algorithm>
 #include <cmath>
 #include <iterator>
 #include <map>
 #include <optional>
-#include <regex>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -145,7 +145,7 @@ class Schema {
                      const std::string& field, Verdict& out) {
     bool matched = false;
     for (const auto& [pattern, schema] : patterns.items()) {
-      if (!std::regex_search(name, expressions_.try_emplace(pattern, pattern).first->second)) continue;
+      if (!RE2::PartialMatch(name, expressions_.try_emplace(pattern, pattern).first->second)) continue;
       matched = true;
       out.add(check(schema, value, field));
     }
@@ -188,7 +188,7 @@ class Schema {
   }
 
   const YamlValue& root_;
-  std::map<std::string, std::regex> expressions_;
+  std::map<std::string, RE2> expressions_;
 };
 
 std::size_t depth_of(const Mistake& mistake) {

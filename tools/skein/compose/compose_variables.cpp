@@ -6,6 +6,7 @@
 #include <string_view>
 #include <vector>
 
+#include "events/base/text.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
@@ -163,12 +164,6 @@ bool matches(std::string_view pattern, const Path& path) {
   return true;
 }
 
-std::string joined(const Path& path) {
-  std::string out;
-  for (const std::string& each : path) out += (out.empty() ? "" : ".") + each;
-  return out;
-}
-
 Result<YamlValue> cast(const std::string& text, Type type) {
   if (type == Type::number) {
     auto value = parse_yaml(text);
@@ -186,14 +181,14 @@ Result<void> interpolate_text(YamlValue& value, const Path& path, const Environm
   if (before.find('$') == std::string::npos) return {};
   const auto text = interpolated(before, environment);
   if (!text)
-    return invalid("invalid interpolation format for " + joined(path) + ": " + text.refusal().text +
+    return invalid("invalid interpolation format for " + join_text(path, ".") + ": " + text.refusal().text +
                    "; you may need to escape any $ with another $");
   value = *text;
   const auto typed = std::ranges::find_if(kTyped, [&](const Typed& each) { return matches(each.path, path); });
   if (typed == kTyped.end()) return {};
   auto as_type = cast(*text, typed->type);
   if (!as_type)
-    return invalid("error while interpolating " + joined(path) +
+    return invalid("error while interpolating " + join_text(path, ".") +
                    ": failed to cast to expected type: " + as_type.refusal().text);
   value = *std::move(as_type);
   return {};

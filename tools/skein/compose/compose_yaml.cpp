@@ -1,19 +1,20 @@
 #include "tools/skein/compose/compose_yaml.h"
 
 #include <fmt/format.h>
+#include <re2/re2.h>
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <optional>
-#include <regex>
 #include <sstream>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "events/base/text.h"
 #include "events/base/text_file.h"
 #include "runtime/api/json/json_reader.h"
 
@@ -50,40 +51,35 @@ std::optional<YamlValue> integer(std::string_view text) {
     base = mark == 'x' ? 16 : mark == 'b' ? 2 : 8;
     text.remove_prefix(mark == 'x' || mark == 'b' || mark == 'o' ? 2 : 1);
   }
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number, base);
-  if (text.empty() || error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+  const auto parsed = parse_number<std::uint64_t>(text, base);
+  if (!parsed) return std::nullopt;
+  const std::uint64_t number = *parsed;
   if (!negative) return number <= INT64_MAX ? YamlValue(static_cast<std::int64_t>(number)) : YamlValue(number);
   if (number > std::uint64_t{1} << 63) return std::nullopt;
   return YamlValue(static_cast<std::int64_t>(0 - number));
 }
 
 std::optional<YamlValue> real(const std::string& text) {
-  static const std::regex kReal{R"([-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?)"};
-  constexpr std::size_t kDigitsMax = 400;  // more than any double needs; the regex matcher is recursive
-  if (text.size() > kDigitsMax || !std::regex_match(text, kReal)) return std::nullopt;
+  static const RE2 kReal{R"([-+]?(\.[0-9]+|[0-9]+(\.[0-9]*)?)([eE][-+]?[0-9]+)?)"};
+  if (!RE2::FullMatch(text, kReal)) return std::nullopt;
   return YamlValue(std::strtod(text.c_str(), nullptr));
 }
 
 // The docker client parses dates as times, and prints them in Go's format.
 std::optional<std::string> timestamp(const std::string& text) {
-  constexpr std::size_t kSizeMax = 40;
-  static const std::regex kTime{R"((\d{4})-(\d{1,2})-(\d{1,2}))"
-                                R"((?:([Tt ])(\d{1,2}):(\d{1,2}):(\d{1,2})(\.\d{1,9})?(Z|[-+]\d\d:\d\d)?)?)"};
-  std::smatch part;
-  if (text.size() > kSizeMax || !std::regex_match(text, part, kTime)) return std::nullopt;
-  if (part[4].matched && (part[4] == " ") == part[9].matched) return std::nullopt;  // only T needs a zone
-  const auto number = [&part](std::size_t at) { return part[at].matched ? std::stoi(part[at]) : 0; };
-  if (number(2) < 1 || number(2) > 12 || number(3) < 1 || number(3) > 31 || number(5) > 23 || number(6) > 59) return {};
-  std::string zone = "+0000 UTC";
-  if (part[9].matched && part[9] != "Z") {
-    const std::string offset = part[9].str().substr(0, 3) + part[9].str().substr(4);
-    zone = offset + " " + offset;
-  }
-  std::string fraction = part[8];
+  static const RE2 kTime{R"((\d{4})-(\d{1,2})-(\d{1,2}))"
+                         R"((?:([Tt ])(\d{1,2}):(\d{1,2}):(\d{1,2})(\.\d{1,9})?(Z|[-+]\d\d:\d\d)?)?)"};
+  std::string year, month, day, mark, hour, minute, second, fraction, zone;
+  if (!RE2::FullMatch(text, kTime, &year, &month, &day, &mark, &hour, &minute, &second, &fraction, &zone)) return {};
+  if (!mark.empty() && (mark == " ") != zone.empty()) return {};  // only T needs a zone
+  const auto number = [](const std::string& digits) { return leading_number<int>(digits); };
+  if (number(month) < 1 || number(month) > 12 || number(day) < 1 || number(day) > 31) return {};
+  if (number(hour) > 23 || number(minute) > 59) return {};
+  std::erase(zone, ':');
   fraction.erase(fraction.find_last_not_of('0') + 1);
-  return fmt::format("{}-{:02}-{:02} {:02}:{:02}:{:02}{} {}", part[1].str(), number(2), number(3), number(5), number(6),
-                     number(7), fraction == "." ? "" : fraction, zone);
+  return fmt::format("{}-{:02}-{:02} {:02}:{:02}:{:02}{} {}", year, number(month), number(day), number(hour),
+                     number(minute), number(second), fraction == "." ? "" : fraction,
+                     zone.size() > 1 ? zone + " " + zone : "+0000 UTC");
 }
 
 YamlValue plain_value(const std::string& text) {
@@ -229,11 +225,11 @@ Result<void> check_controls(std::string_view text) {
 
 bool needs_quotes(const std::string& text) {
   constexpr std::string_view kOldBooleans = " y Y yes Yes YES on On ON n N no No NO off Off OFF << = ";
-  static const std::regex kBase60{R"([-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?)"};
+  static const RE2 kBase60{R"([-+]?[0-9][0-9_]*(:[0-5]?[0-9])+(\.[0-9_]*)?)"};
   constexpr std::size_t kSizeMax = 40;
   if (text.empty() || !plain_value(text).is_string() || timestamp(text)) return true;
   if (text.find(' ') == std::string::npos && kOldBooleans.find(" " + text + " ") != std::string_view::npos) return true;
-  return text.size() <= kSizeMax && std::regex_match(text, kBase60);
+  return text.size() <= kSizeMax && RE2::FullMatch(text, kBase60);
 }
 
 void put_text(YAML::Emitter& out, const std::string& text) {

@@ -1,6 +1,5 @@
 #include "tools/skein/compose/stack_parts.h"
 
-#include <algorithm>
 #include <set>
 #include <utility>
 

@@ -12,10 +12,11 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
-#include <fstream>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
+#include "events/base/files.h"
+#include "events/base/text.h"
 #include "events/base/unique_fd.h"
 #include "runtime/system/host_paths.h"
 #include "tools/skein/client/subprocess.h"
@@ -72,18 +73,9 @@ bool clock_is_synchronised() {
   return ::adjtimex(&clock) != TIME_ERROR;
 }
 
-bool has_line_with(const char* path, const std::string& word) {
-  std::ifstream file{path};
-  for (std::string line; std::getline(file, line);)
-    if (line.find(word) != std::string::npos) return true;
-  return false;
-}
+bool has_line_with(const char* path, const std::string& word) { return read_text(path).contains(word); }
 
-std::uint64_t number_in(const char* path) {
-  std::uint64_t number = 0;
-  std::ifstream{path} >> number;
-  return number;
-}
+std::uint64_t number_in(const char* path) { return leading_number<std::uint64_t>(read_text(path)); }
 
 }  // namespace
 

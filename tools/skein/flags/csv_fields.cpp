@@ -1,7 +1,5 @@
 #include "tools/skein/flags/csv_fields.h"
 
-#include <utility>
-
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {

@@ -2,13 +2,12 @@
 
 #include <fmt/format.h>
 
-#include <charconv>
 #include <filesystem>
-#include <optional>
 #include <sstream>
 #include <string_view>
 #include <utility>
 
+#include "events/base/text.h"
 #include "events/base/text_file.h"
 #include "events/domain/ip_prefix.h"
 #include "tools/skein/flags/csv_fields.h"
@@ -19,12 +18,9 @@ namespace skein::cli {
 namespace {
 
 Result<std::uint32_t> parse_port(std::string_view text) {
-  constexpr std::uint32_t kPortMax = 65535;
-  std::uint32_t port = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  if (error != std::errc{} || end != text.data() + text.size() || port > kPortMax)
-    return invalid(fmt::format("invalid port '{}'", text));
-  return port;
+  const auto port = parse_number<std::uint16_t>(text);
+  if (!port) return invalid(fmt::format("invalid port '{}'", text));
+  return std::uint32_t{*port};
 }
 
 Result<std::vector<PortConfig>> parse_short_ports(const std::string& text) {
@@ -43,11 +39,9 @@ Result<std::uint32_t> parse_mode(const std::string& text) {
   std::erase(digits, '_');
   const int marked = digits.starts_with("0x") ? 16 : digits.starts_with("0o") ? 8 : digits.starts_with("0b") ? 2 : 0;
   const int base = marked != 0 ? marked : digits.starts_with('0') ? 8 : 10;
-  const char* const end = digits.data() + digits.size();
-  std::uint32_t mode = 0;
-  const auto [at, error] = std::from_chars(digits.data() + (marked != 0 ? 2 : 0), end, mode, base);
-  if (error != std::errc{} || at != end || mode > 07777) return invalid("invalid mode specified: " + text);
-  return mode;
+  const auto mode = parse_number<std::uint32_t>(digits.substr(marked != 0 ? 2 : 0), base);
+  if (!mode || *mode > 07777) return invalid("invalid mode specified: " + text);
+  return *mode;
 }
 
 Result<void> put_port_field(PortConfig& port, const CsvField& field) {
@@ -131,11 +125,9 @@ Result<bool> put_block_option(Mount& mount, const CsvField& field) {
     if (!size) return invalid("invalid value for tmpfs-size: " + field.value);
     mount.set_tmpfs_size_bytes(*size);
   } else if (field.key == "tmpfs-mode") {
-    std::uint32_t mode = 0;
-    const auto [end, error] = std::from_chars(field.value.data(), field.value.data() + field.value.size(), mode, 8);
-    if (error != std::errc{} || end != field.value.data() + field.value.size())
-      return invalid("invalid value for tmpfs-mode: " + field.value);
-    mount.set_tmpfs_mode(mode);
+    const auto mode = parse_number<std::uint32_t>(field.value, 8);
+    if (!mode) return invalid("invalid value for tmpfs-mode: " + field.value);
+    mount.set_tmpfs_mode(*mode);
   } else {
     return false;
   }
@@ -295,14 +287,8 @@ Result<Ulimit> parse_ulimit(const std::string& text) {
   if (equals == std::string::npos || equals == 0) return bad;
   const std::string value = text.substr(equals + 1);
   const std::size_t colon = value.find(':');
-  const auto number = [](const std::string& digits) -> std::optional<std::int64_t> {
-    std::int64_t out = 0;
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), out);
-    if (error != std::errc{} || end != digits.data() + digits.size()) return std::nullopt;
-    return out;
-  };
-  const auto soft = number(value.substr(0, colon));
-  const auto hard = colon == std::string::npos ? soft : number(value.substr(colon + 1));
+  const auto soft = parse_number<std::int64_t>(value.substr(0, colon));
+  const auto hard = colon == std::string::npos ? soft : parse_number<std::int64_t>(value.substr(colon + 1));
   if (!soft || !hard) return bad;
   if (*hard != -1 && (*soft == -1 || *soft > *hard))
     return invalid(fmt::format("ulimit soft limit must be less than or equal to hard limit: {} > {}", *soft, *hard));

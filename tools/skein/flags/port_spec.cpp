@@ -4,9 +4,9 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <string_view>
 
+#include "events/base/text.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
@@ -19,20 +19,13 @@ struct Range {
   std::uint32_t size() const { return last - first + 1; }
 };
 
-bool read_port(std::string_view text, std::uint32_t& port) {
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
-  return !text.empty() && error == std::errc{} && end == text.data() + text.size() && port <= kPortNumberMax;
-}
-
 // "80" or "80-82"
 Result<Range> parse_range(std::string_view text, const char* which) {
-  const std::size_t dash = std::min(text.find('-'), text.size());
-  Range range;
-  if (!read_port(text.substr(0, dash), range.first)) return invalid(fmt::format("invalid {}: {}", which, text));
-  range.last = range.first;
-  if (dash < text.size() && (!read_port(text.substr(dash + 1), range.last) || range.last < range.first))
-    return invalid(fmt::format("invalid {}: {}", which, text));
-  return range;
+  const std::size_t dash = text.find('-');
+  const auto first = parse_number<std::uint16_t>(text.substr(0, dash));
+  const auto last = dash == text.npos ? first : parse_number<std::uint16_t>(text.substr(dash + 1));
+  if (!first || last < first) return invalid(fmt::format("invalid {}: {}", which, text));
+  return Range{*first, *last};
 }
 
 Result<std::string> parse_address(std::string text) {

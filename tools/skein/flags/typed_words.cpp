@@ -1,7 +1,6 @@
 #include "tools/skein/flags/typed_words.h"
 
 #include <CLI/CLI.hpp>
-#include <algorithm>
 
 namespace skein::cli {
 namespace {

@@ -4,6 +4,8 @@
 #include <array>
 #include <string_view>
 
+#include "events/base/text.h"
+
 namespace skein::cli {
 namespace {
 
@@ -27,9 +29,7 @@ std::string csv_field(std::string_view text) {
 }  // namespace
 
 Printable csv_line(const std::vector<std::string>& fields) {
-  std::string line;
-  for (const std::string& field : fields) line += (line.empty() ? "" : ",") + csv_field(field);
-  return Printable{line} + "\r\n";
+  return Printable{join_text(fields, ",", csv_field)} + "\r\n";
 }
 
 }  // namespace skein::cli

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 #include "tools/skein/format/log_status_text.h"
 #include "tools/skein/format/template.h"
@@ -40,9 +41,7 @@ class Lines {
 };
 
 std::string words_of(const Json& list) {
-  std::string out;
-  for (const Json& each : list) out += (out.empty() ? "" : " ") + go_text(each);
-  return out;
+  return join_text(list, " ", [](const Json& each) { return go_text(each); });
 }
 
 Printable cluster_text(const Json& info) {

@@ -5,6 +5,8 @@
 #include <nlohmann/json.hpp>
 #include <ostream>
 
+#include "events/base/text.h"
+
 namespace skein::cli {
 namespace {
 
@@ -46,11 +48,6 @@ void add_cells(std::vector<std::vector<Cell>>& lines, const std::string& text, S
   }
 }
 
-void replace_all(std::string& text, std::string_view what, std::string_view by) {
-  for (std::size_t at = 0; (at = text.find(what, at)) != std::string::npos; at += by.size())
-    text.replace(at, what.size(), by);
-}
-
 const std::string& plain_of(const Cell& cell) { return cell.json ? *cell.json : cell.text; }
 
 }  // namespace
@@ -87,8 +84,8 @@ Result<ListingOptions> parse_listing(const std::string& text, bool quiet) {
   constexpr std::string_view kTable = "table ";
   const bool headings = text.starts_with(kTable);
   std::string form = text.substr(headings ? kTable.size() : 0);
-  replace_all(form, "\\t", "\t");  // as a shell passes them on
-  replace_all(form, "\\n", "\n");
+  replace_text(form, "\\t", "\t");  // as a shell passes them on
+  replace_text(form, "\\n", "\n");
   auto parsed = Template::parse(form);
   if (!parsed) return parsed.refusal();
   return ListingOptions{Format::table, false, std::move(*parsed), headings};

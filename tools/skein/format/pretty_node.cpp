@@ -1,9 +1,8 @@
-#include <algorithm>
 #include <map>
 #include <set>
 
+#include "events/base/text.h"
 #include "runtime/api/json/enum_names.h"
-#include "runtime/api/json/json_out.h"
 #include "tools/skein/format/pretty.h"
 #include "tools/skein/format/text_format.h"
 
@@ -35,11 +34,7 @@ Printable plugins_text(const NodeDescription& description) {
   std::map<std::string, std::set<std::string>> by_type;
   for (const Plugin& plugin : description.plugins()) by_type[plugin.type()].insert(plugin.name());
   Printable out;
-  for (const auto& [type, names] : by_type) {
-    std::string line;
-    for (const std::string& name : names) line += (line.empty() ? "" : ", ") + name;
-    out += printable(" {}:\t\t{}\n", type, line);
-  }
+  for (const auto& [type, names] : by_type) out += printable(" {}:\t\t{}\n", type, join_text(names, ", "));
   return out.empty() ? out : "Plugins:\n" + out;
 }
 

@@ -1,3 +1,4 @@
+#include "events/base/text.h"
 #include "events/domain/canary.h"
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/service_spec_json.h"
@@ -6,12 +7,6 @@
 
 namespace skein::cli {
 namespace {
-
-std::string joined(const google::protobuf::RepeatedPtrField<std::string>& words, const char* between) {
-  std::string out;
-  for (const std::string& word : words) out += (out.empty() ? "" : between) + word;
-  return out;
-}
 
 Printable mode_text(const ServiceSpec& spec) {
   if (spec.has_global()) return "Service Mode:\tGlobal\n";
@@ -30,7 +25,8 @@ Printable update_status_text(const UpdateStatus& status) {
 
 Printable placement_text(const Placement& placement) {
   Printable out = "Placement:\n";
-  if (!placement.constraints().empty()) out += printable(" Constraints:\t[{}]\n", joined(placement.constraints(), " "));
+  if (!placement.constraints().empty())
+    out += printable(" Constraints:\t[{}]\n", join_text(placement.constraints(), " "));
   std::string spread;
   for (const std::string& each : placement.spread()) spread += (spread.empty() ? "spread=" : " spread=") + each;
   if (!spread.empty()) out += printable(" Preferences:   [{}]\n", spread);
@@ -49,9 +45,9 @@ Printable update_text(const char* title, const char* order, const UpdateConfig& 
 
 Printable container_text(const ContainerSpec& container) {
   Printable out = printable("ContainerSpec:\n Image:\t\t{}\n", container.image());
-  if (!container.command().empty()) out += printable(" Command:\t{} \n", joined(container.command(), " "));
-  if (!container.args().empty()) out += printable(" Args:\t\t{} \n", joined(container.args(), " "));
-  if (!container.env().empty()) out += printable(" Env:\t\t{} \n", joined(container.env(), " "));
+  if (!container.command().empty()) out += printable(" Command:\t{} \n", join_text(container.command(), " "));
+  if (!container.args().empty()) out += printable(" Args:\t\t{} \n", join_text(container.args(), " "));
+  if (!container.env().empty()) out += printable(" Env:\t\t{} \n", join_text(container.env(), " "));
   if (!container.dir().empty()) out += printable(" Dir:\t\t{}\n", container.dir());
   if (container.has_init()) out += printable(" Init:\t\t{}\n", container.init());
   if (!container.user().empty()) out += printable(" User: {}\n", container.user());

@@ -19,7 +19,6 @@ struct Seen {
   Service service;
   control::ServiceCounts counts;
   control::Answer tasks;  // its tasks with their specs
-  std::uint64_t eligible_nodes = 0;
 };
 
 struct ProgressLine {

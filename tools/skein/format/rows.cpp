@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "events/base/text.h"
 #include "runtime/api/json/cluster_json.h"
 #include "runtime/api/json/enum_names.h"
 #include "runtime/api/json/node_json.h"
@@ -27,9 +28,7 @@ std::vector<const Message*> sorted(const google::protobuf::RepeatedPtrField<Mess
 }
 
 std::string labels_text(const google::protobuf::RepeatedPtrField<Label>& labels) {
-  std::string out;
-  for (const Label& label : labels) out += (out.empty() ? "" : ",") + label.key() + "=" + label.value();
-  return out;
+  return join_text(labels, ",", [](const Label& label) { return label.key() + "=" + label.value(); });
 }
 
 std::string age(std::int64_t since_ns, WallTime now) {

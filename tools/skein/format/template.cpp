@@ -2,6 +2,7 @@
 
 #include <cctype>
 
+#include "events/base/text.h"
 #include "runtime/template/go_template.h"
 #include "tools/skein/format/listing.h"
 #include "tools/skein/format/text_format.h"
@@ -23,9 +24,7 @@ std::optional<Json> label_of(const Json& data, const std::string& field, const T
 }
 
 Json join_list(const TemplateArguments& a) {
-  std::string out;
-  for (const Json& each : a.at(0)) out += (out.empty() ? "" : go_text(a.at(1))) + go_text(each);
-  return out;
+  return join_text(a.at(0), go_text(a.at(1)), [](const Json& each) { return go_text(each); });
 }
 
 Json split_text(const TemplateArguments& a) {

@@ -1,6 +1,5 @@
 #include "tools/skein/machine/driver_flag.h"
 
-#include "events/base/check.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {

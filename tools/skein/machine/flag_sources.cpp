@@ -2,21 +2,12 @@
 
 #include <sys/stat.h>
 
+#include "events/base/text.h"
 #include "events/base/text_file.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
 namespace {
-
-std::vector<std::string> separated_by_commas(const std::string& text) {
-  std::vector<std::string> out;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find(',', at), text.size());
-    if (end > at) out.push_back(text.substr(at, end - at));
-    at = end + 1;
-  }
-  return out;
-}
 
 bool fits(const DriverFlag& flag, const std::string& value) {
   if (flag.kind == DriverFlag::Kind::number) return static_cast<bool>(parse_natural(value));
@@ -25,7 +16,7 @@ bool fits(const DriverFlag& flag, const std::string& value) {
 }
 
 std::vector<std::string> values_of(const DriverFlag& flag, const std::string& text) {
-  if (flag.kind == DriverFlag::Kind::list) return separated_by_commas(text);
+  if (flag.kind == DriverFlag::Kind::list) return split_items(text, ",");
   return {text};
 }
 

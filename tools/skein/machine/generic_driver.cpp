@@ -1,11 +1,9 @@
 #include "tools/skein/machine/generic_driver.h"
 
 #include <algorithm>
-#include <filesystem>
-#include <string_view>
 
-#include "events/base/ascii.h"
 #include "events/base/files.h"
+#include "events/base/text.h"
 #include "events/base/text_file.h"
 #include "tools/skein/client/port_probe.h"
 #include "tools/skein/machine/ssh_client.h"
@@ -21,11 +19,8 @@ Refusal not_ours(const char* what) {
 }
 
 bool is_address(const std::string& typed) {
-  const auto is_part = [](char c) {
-    return is_alphanumeric(c) || std::string_view{".-_:%"}.find(c) != std::string_view::npos;
-  };
   const bool has_port = std::ranges::count(typed, ':') == 1;  // IPv6 addresses have more
-  return std::ranges::all_of(typed, is_part) && !typed.starts_with('-') && !has_port;
+  return is_alphanumeric_or(typed, ".-_:%") && !typed.starts_with('-') && !has_port;
 }
 
 // The user's key becomes the machine's own, in its folder.

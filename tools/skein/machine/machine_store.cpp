@@ -36,8 +36,7 @@ std::vector<std::string> MachineStore::names() const {
 }
 
 bool MachineStore::has(const std::string& machine) const {
-  std::error_code none;
-  return check_name(machine) && fs::exists(folder_of(machine) + "/config.json", none);
+  return check_name(machine) && path_exists(folder_of(machine) + "/config.json");
 }
 
 Result<MachineRecord> MachineStore::load(const std::string& machine) const {

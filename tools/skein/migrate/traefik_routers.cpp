@@ -2,10 +2,10 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <string_view>
 #include <utility>
 
+#include "events/base/text.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/migrate/traefik_rule.h"
 
@@ -133,8 +133,7 @@ class RouterReader {
     claim.router = name;
     claim.is_secure = is_secure;
     claim.redirects = handling.redirects;
-    const std::string priority = option_text(router, "priority");
-    std::from_chars(priority.data(), priority.data() + priority.size(), claim.priority);
+    claim.priority = leading_number(option_text(router, "priority"), claim.priority);
     if (claim.priority == 0) claim.priority = static_cast<std::int64_t>(option_text(router, "rule").size());
     for (const RuleHostPath& host_path : host_paths) {
       claim.host = host_path.host;

@@ -4,6 +4,8 @@
 #include <cctype>
 #include <utility>
 
+#include "events/base/ascii.h"
+
 namespace skein::cli {
 namespace {
 
@@ -11,12 +13,6 @@ constexpr std::size_t kRuleValueMax = 1024;
 constexpr std::size_t kMatcherNameMax = 32;
 
 using RuleHostPaths = std::vector<RuleHostPath>;  // any of them
-
-std::string in_lower_case(std::string_view text) {
-  std::string out{text};
-  for (char& letter : out) letter = static_cast<char>(std::tolower(static_cast<unsigned char>(letter)));
-  return out;
-}
 
 Refusal rule_fault(const std::string& why) { return {Errc::invalid, "its rule " + why}; }
 
@@ -81,14 +77,14 @@ class RuleReader {
     const std::string_view name{rest_.begin(), std::ranges::find_if_not(rest_, is_letter)};
     rest_.remove_prefix(name.size());
     if (name.empty() || name.size() > kMatcherNameMax || !take("(")) return malformed();
-    const std::string known = in_lower_case(name);
+    const std::string known = lower_case(name);
     const bool is_host = known == "host" || known == "hostheader";
     if (!is_host && known != "pathprefix") return rule_fault("uses " + std::string{name} + "()");
     RuleHostPaths host_paths;
     do {
       const Result<std::string> text = value(is_host);
       if (!text) return text.refusal();
-      host_paths.push_back(is_host ? RuleHostPath{in_lower_case(*text), {}} : RuleHostPath{{}, *text});
+      host_paths.push_back(is_host ? RuleHostPath{lower_case(*text), {}} : RuleHostPath{{}, *text});
       if (host_paths.size() > kRuleHostPathsMax) return rule_fault("has more than 1000 hosts and paths");
     } while (take(","));
     return take(")") ? Result<RuleHostPaths>{std::move(host_paths)} : malformed();

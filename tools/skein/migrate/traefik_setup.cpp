@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "events/base/text.h"
 #include "tools/skein/format/json_part.h"
 #include "tools/skein/format/text_format.h"
 
@@ -119,15 +120,7 @@ bool is_option_true(const TraefikOptions& options, std::string_view key) {
   return value == "true" || value == "t" || value == "1";
 }
 
-std::vector<std::string> comma_list(std::string_view text) {
-  std::vector<std::string> items;
-  for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find_first_of(", \n", at), text.size());
-    if (end > at) items.emplace_back(text.substr(at, end - at));
-    at = end + 1;
-  }
-  return items;
-}
+std::vector<std::string> comma_list(std::string_view text) { return split_items(text, ", \n"); }
 
 TraefikOptions labels_of_service(const Json& service) {
   TraefikOptions labels;

@@ -1,7 +1,6 @@
 #include "tools/skein/migrate/volume_owners.h"
 
 #include <algorithm>
-#include <vector>
 
 #include "events/base/text_encoding.h"
 #include "events/domain/spec/owned_volumes.h"

@@ -9,6 +9,7 @@
 
 #include "events/base/ascii.h"
 #include "events/base/clock.h"
+#include "events/base/text.h"
 #include "events/base/text_encoding.h"
 #include "runtime/input/json_text.h"
 #include "tools/skein/ship/shipped_event.h"
@@ -93,12 +94,6 @@ Result<void> check_bulk_result(const std::string& body, std::size_t events) {
   return {};
 }
 
-void hide_all(std::string& text, const std::string& secret) {
-  constexpr std::string_view kHidden = "***";
-  for (std::size_t at = 0; (at = text.find(secret, at)) != std::string::npos; at += kHidden.size())
-    text.replace(at, secret.size(), kHidden);
-}
-
 }  // namespace
 
 ShipBody body_for(Receiver receiver, const EventLines& events) {
@@ -141,10 +136,10 @@ std::string without_url_secrets(std::string text, const std::string& url) {
   constexpr std::size_t kTokenBytesMin = 8;
   const std::string target = url.substr(std::min(url.size(), url.find_first_of("/?", url.find("://") + 3)));
   for (const std::string& whole : {target, target.substr(0, target.find('?'))})
-    if (whole.size() > 1) hide_all(text, whole);
+    if (whole.size() > 1) replace_text(text, whole, "***");
   for (std::size_t begin = 0, end = 0; begin < target.size(); begin = end + 1) {
     end = std::min(target.size(), target.find_first_of("/?&=", begin));
-    if (end - begin >= kTokenBytesMin) hide_all(text, target.substr(begin, end - begin));
+    if (end - begin >= kTokenBytesMin) replace_text(text, target.substr(begin, end - begin), "***");
   }
   return text;
 }

@@ -9,7 +9,6 @@
 #include "events/base/ascii.h"
 #include "events/base/text_file.h"
 #include "runtime/system/http/http_fetch.h"
-#include "tools/skein/ship/client_settings.h"
 #include "tools/skein/ship/http_body.h"
 #include "tools/skein/ship/shipped_event.h"
 

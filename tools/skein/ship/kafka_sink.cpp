@@ -6,10 +6,8 @@
 #include <librdkafka/rdkafka.h>
 
 #include <array>
-#include <optional>
 #include <utility>
 
-#include "events/base/ascii.h"
 #include "tools/skein/ship/client_library.h"
 #include "tools/skein/ship/client_settings.h"
 #include "tools/skein/ship/event_sink.h"

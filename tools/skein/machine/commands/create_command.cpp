@@ -4,6 +4,7 @@
 #include <climits>
 #include <memory>
 
+#include "events/base/text.h"
 #include "tools/skein/machine/commands/create_flags.h"
 #include "tools/skein/machine/commands/machine_commands.h"
 #include "tools/skein/machine/provision/provisioner.h"
@@ -117,9 +118,7 @@ Result<void> Creation::create(const std::string& name) {
 }
 
 std::string unknown_driver(const std::string& typed) {
-  std::string names;
-  for (const Driver* each : drivers()) names += (names.empty() ? "" : ", ") + std::string{each->name()};
-  return "Driver \"" + typed + "\" not found. There are: " + names;
+  return "Driver \"" + typed + "\" not found. There are: " + join_text(drivers(), ", ", &Driver::name);
 }
 
 int create_machines(MachineRun& run, const CreateOrder& order) {

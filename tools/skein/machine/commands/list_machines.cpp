@@ -2,10 +2,9 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <memory>
-#include <regex>
 #include <thread>
 
-#include "tools/skein/format/filters_json.h"
+#include "runtime/input/pattern.h"
 #include "tools/skein/format/text_format.h"
 #include "tools/skein/machine/commands/machine_commands.h"
 
@@ -90,7 +89,7 @@ using MachineFilter = std::pair<std::string, std::string>;
 
 bool fits_filter(const SeenMachine& seen, const MachineFilter& filter) {
   const auto& [key, value] = filter;
-  if (key == "name") return std::regex_search(seen.name, std::regex{value});
+  if (key == "name") return Pattern::compile(value)->found_in(seen.name);
   if (key == "label") return std::ranges::find(seen.labels, value) != seen.labels.end();
   return lower(key == "driver" ? seen.driver : key == "state" ? seen.state : seen.swarm) == lower(value);
 }
@@ -104,11 +103,8 @@ Result<std::vector<MachineFilter>> parse_machine_filters(const std::vector<std::
     if (std::string{" swarm driver state name label "}.find(" " + key + " ") == std::string::npos)
       return invalid("Unsupported filter key '" + key + "'; there are swarm, driver, state, name and label");
     out.emplace_back(key, each.substr(equals + 1));
-    try {
-      if (key == "name") std::regex{out.back().second};
-    } catch (const std::regex_error&) {
+    if (key == "name" && !Pattern::compile(out.back().second))
       return invalid("the filter " + each + " is no regular expression");
-    }
   }
   return out;
 }

@@ -1,9 +1,9 @@
 // machine start, stop, restart, kill, rm.
 #include <CLI/CLI.hpp>
-#include <algorithm>
 #include <memory>
 
 #include "events/base/files.h"
+#include "events/base/text.h"
 #include "runtime/identity/tls_certificate.h"
 #include "tools/skein/machine/commands/machine_commands.h"
 #include "tools/skein/machine/provision/provisioner.h"
@@ -110,9 +110,7 @@ int remove_machines(MachineRun& run, const RemovalFlags& flags) {
   if (!flags.force && !flags.yes) {
     for (const std::string& name : flags.names)
       if (!run.store().has(name)) return run.session().complain(run.store().load(name).refusal().text);
-    std::string listed;
-    for (const std::string& name : flags.names) listed += (listed.empty() ? "" : ", ") + name;
-    run.session().console.out << "About to remove " << listed
+    run.session().console.out << "About to remove " << join_text(flags.names, ", ")
                               << "\nWARNING: This action will delete both local reference and remote instance.\n";
     const auto sure = run.confirms("Are you sure?", "-y");
     if (!sure) return run.session().complain(sure.refusal().text);

@@ -1,6 +1,5 @@
 // machine ssh, scp, mount: a shell on a machine, and files to and from it, by the system's ssh, scp and sshfs.
 #include <CLI/CLI.hpp>
-#include <filesystem>
 #include <memory>
 
 #include "events/base/files.h"

@@ -1,6 +1,5 @@
 // machine provision, upgrade, regenerate-certs: what `create` has installed, again.
 #include <CLI/CLI.hpp>
-#include <filesystem>
 #include <memory>
 
 #include "tools/skein/machine/commands/machine_commands.h"

@@ -5,8 +5,6 @@
 
 #include <array>
 
-#include "events/base/ascii.h"
-#include "events/base/check.h"
 #include "events/base/text_encoding.h"
 
 namespace skein::cli {
