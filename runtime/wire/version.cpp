@@ -3,21 +3,19 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 #include <random>
+
+#include "events/base/text.h"
 
 namespace skein {
 namespace {
 
 std::optional<WireVersions> parse(std::string_view text) {
-  WireVersions out;
-  const char* const end = text.data() + text.size();
-  const auto [dash, bad_oldest] = std::from_chars(text.data(), end, out.oldest);
-  if (bad_oldest != std::errc{} || dash == end || *dash != '-') return std::nullopt;
-  const auto [rest, bad_newest] = std::from_chars(dash + 1, end, out.newest);
-  if (bad_newest != std::errc{} || rest != end || out.oldest < 1 || out.newest < out.oldest) return std::nullopt;
-  return out;
+  const std::size_t dash = text.find('-');
+  if (dash == text.npos) return std::nullopt;
+  const auto oldest = parse_number<int>(text.substr(0, dash)), newest = parse_number<int>(text.substr(dash + 1));
+  return oldest >= 1 && newest >= oldest ? std::optional{WireVersions{*oldest, *newest}} : std::nullopt;
 }
 
 }  // namespace
@@ -43,9 +41,11 @@ Result<int> agree(const WireVersions& ours, std::string_view theirs) {
 }
 
 Result<void> check_release(std::string_view node_id, std::int64_t sent_wall_ns) {
-  if (sent_wall_ns != 0) return {};
-  return Refusal{Errc::failed_precondition,
-                 fmt::format("node {} runs a release before 0.3: upgrade it to 0.3 first", node_id)};
+  return sent_wall_ns != 0 ? Result<void>{} : release_too_old(node_id);
+}
+
+Refusal release_too_old(std::string_view node) {
+  return {Errc::failed_precondition, fmt::format("node {} runs a release before 0.3: upgrade it to 0.3 first", node)};
 }
 
 }  // namespace skein

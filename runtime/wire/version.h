@@ -33,5 +33,6 @@ std::string to_text(const WireVersions& versions);
 Result<int> agree(const WireVersions& ours, std::string_view theirs);
 // Version 1 also stands for releases before the previous one. They send no clock with their messages, and are refused.
 Result<void> check_release(std::string_view node_id, std::int64_t sent_wall_ns);
+Refusal release_too_old(std::string_view node);
 
 }  // namespace skein

@@ -82,6 +82,22 @@ class LogLevelTest(unittest.TestCase):
         self.start_as(self.first, self.old)
         wait_until(lambda: self.second.http("GET", "/v1.44/nodes")[0] == 200, self.second.log, 60)
 
+    def test_a_join_with_a_release_that_is_too_old_is_refused_in_both_directions(self) -> None:
+        self.second.program = unpacked("skeind", self.first.home, TOO_OLD)
+        self.found()
+
+        def refusal(joiner: Any, manager: Any) -> str:
+            token = manager.docker("swarm", "join-token", "-q", "worker")
+            joiner.docker("swarm", "join", "--token", token, "--advertise-addr", joiner.address,
+                          manager.address + ":2377", status=1)
+            self.assertEqual(list(manager.nodes()), [manager.name])
+            return str(joiner.stderr)
+
+        self.assertIn(UPGRADE_FIRST, refusal(self.second, self.first))
+        self.first.docker("swarm", "leave", "--force")
+        self.second.docker("swarm", "init", "--advertise-addr", self.second.address)
+        self.assertIn(UPGRADE_FIRST, refusal(self.first, self.second))
+
     def owners(self) -> str:
         return str(self.first.skein("volume", "owners", "--format", "{{.Name}} {{.Node}} {{.LeftBehindOn}}"))
 

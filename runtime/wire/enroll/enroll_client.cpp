@@ -36,8 +36,11 @@ Result<Reply> ask(LiveCalls& calls, const Manager& at,
   const grpc::Status status = ((*stub).*method)(&context, request, &reply);
   if (!status.ok()) return refusal_of(status, at.addr);
   const auto& said = context.GetServerInitialMetadata();
-  if (const auto token = said.find(kProcessKey);
-      at.must_be_other && token != said.end() && token->second == process_token())
+  const auto token = said.find(kProcessKey);
+  // A restored manager must also find a former majority that is too old.
+  if (std::is_same_v<Request, wire::TrustRequest> && token == said.end() && !at.must_be_other)
+    return release_too_old(at.addr);
+  if (at.must_be_other && token != said.end() && token->second == process_token())
     return Refusal{Errc::invalid, at.addr + " is an address of this node"};
   return reply;
 }

@@ -7,6 +7,7 @@
 #include "runtime/identity/cluster_root.h"
 #include "runtime/identity/join_token.h"
 #include "runtime/wire/revocations.h"
+#include "runtime/wire/version.h"
 
 namespace skein {
 namespace {
@@ -94,6 +95,9 @@ Result<wire::JoinReply> SwarmEnroller::join(const wire::JoinRequest& request, co
   if (!seen) return seen.refusal();
   const auto role = role_shown(*seen->cluster, payloads_of(seen->gateway), request.join_token());
   if (!role) return role.refusal();
+  if (const std::string& release = request.description().engine_version();
+      release.starts_with("0.1.") || release.starts_with("0.2."))
+    return release_too_old(request.description().hostname());
   const std::string addr = request.addr().empty() ? seen_addr : request.addr();
   const Outcome joined =
       seen->gateway->submit(joining(request, *node_id, *role, addr), {"node " + *node_id, "swarm join"});
