@@ -192,9 +192,10 @@ class TraefikTest(unittest.TestCase):
         self.start_it()
         node.docker("service", "create", "-d", "--no-resolve-image", "--name", "shop", "--network", "web", "--env",
                     "WHO={{.Task.Slot}}", "--replicas", "2", *self.labels("shop"), *self.SITE)
+        wait_until(lambda: {self.answer("shop") for _ in range(4)} == {"1\n", "2\n"}, lambda: self.told("shop"), 60)
+        # Not earlier: Traefik misses a container that starts between its first list and its request for events.
         node.docker("run", "-d", "--name", "site", "--network", "web", "--env", "WHO=site", *self.labels("site"),
                     *self.SITE)
-        wait_until(lambda: {self.answer("shop") for _ in range(4)} == {"1\n", "2\n"}, lambda: self.told("shop"), 60)
         wait_until(lambda: self.answer("site") == "site\n", lambda: self.told("site"))
         node.docker("rm", "-f", "site")
         wait_until(lambda: "404" in self.answer("site"), lambda: self.told("site"))
