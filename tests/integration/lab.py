@@ -32,14 +32,15 @@ def binary(name):
 
 def wait_until(condition, what, seconds=30.0):
     """Returns the first true answer of `condition`. AssertionError names `what` when there is none in time."""
-    deadline = time.monotonic() + seconds
+    began = time.monotonic()
     while True:
         answer = condition()
         if answer:
             return answer
-        if time.monotonic() > deadline:
+        waited = time.monotonic() - began
+        if waited > seconds:
             raise AssertionError("waited %d s in vain: %s" % (seconds, what() if callable(what) else what))
-        time.sleep(0.05)
+        time.sleep(min(0.05 + waited / 10, 0.5))  # most conditions start a program, which takes 40 ms of CPU time
 
 
 class _UnixConnection(http.client.HTTPConnection):
