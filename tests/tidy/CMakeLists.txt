@@ -36,6 +36,7 @@ endif()
 skein_python_test(cpp_lint_test ${PROJECT_SOURCE_DIR}/tests/support/cases.py
   ${CMAKE_CURRENT_SOURCE_DIR}/cpp_lint_test.py)
 skein_python_test(lint ${CMAKE_CURRENT_SOURCE_DIR}/lint.py ${PROJECT_SOURCE_DIR})
-skein_python_test(cpp_lint ${CMAKE_CURRENT_SOURCE_DIR}/cpp_lint.py ${PROJECT_BINARY_DIR})
-# It starts first, and runs at the lowest priority for as long as the other tests do.
-set_tests_properties(cpp_lint PROPERTIES TIMEOUT 3600 COST 10000)
+skein_python_test(cpp_lint ${CMAKE_CURRENT_SOURCE_DIR}/cpp_lint.py ${PROJECT_BINARY_DIR} --recent)
+skein_python_test(cpp_lint_of_all ${CMAKE_CURRENT_SOURCE_DIR}/cpp_lint.py ${PROJECT_BINARY_DIR})
+# They start first, and run at the lowest priority for as long as the other tests do.
+set_tests_properties(cpp_lint cpp_lint_of_all PROPERTIES TIMEOUT 3600 COST 10000)

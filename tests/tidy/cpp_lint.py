@@ -1,9 +1,14 @@
 #!/usr/bin/env python3
-"""cpp_lint: runs clang-tidy, with the repository's .clang-tidy, on C++ files. usage: cpp_lint.py BUILD_TREE [FILE...]
+"""cpp_lint: runs clang-tidy, with the repository's .clang-tidy, on C++ files.
+
+usage: cpp_lint.py BUILD_TREE [--recent | FILE...]
 
 Without FILE it looks at all that older_sources.txt does not name: those are older than this check. An entry of that
 list whose file is gone is a failure, so the list only gets shorter. Clang's thread-safety analysis also covers the
 older files, if they include runtime/system/mutex.h directly or through other headers.
+
+--recent leaves out what has not changed: neither since the last commit, nor in the day before that commit, nor since
+the branch left its upstream.
 
 Many files are read at once, because most of the time goes into the headers that they share. The checks leave out system
 headers (own_declarations.cpp). Findings are kept (kept_findings.py).
@@ -30,6 +35,7 @@ from tree import Tree
 HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.abspath(os.path.join(HERE, "..", ".."))
 CLANG_TIDY = "clang-tidy-22"
+DAY_S = 24 * 3600
 TOGETHER = 16
 IN_ONE_RUN = 48
 PLUGIN = "tests/tidy/own_declarations"
@@ -57,7 +63,7 @@ class Run:
 def flags_of(command: str, build: str) -> list[str]:
     """What decides how the source is read. Generated headers count as system headers, which the checks leave out."""
     words = shlex.split(command.replace(" -I%s " % build, " -isystem %s " % build))
-    joined = [word + value for word, value in zip(words, words[1:]) if word in WITH_VALUE]
+    joined = [word + value for word, value in zip(words, words[1:]) if word in WITH_VALUE and "cmake_pch" not in value]
     return [word for word in words if word.startswith(NEEDED)] + joined
 
 
@@ -166,9 +172,34 @@ def lint(tree: Tree, compiled: list[tuple[str, str, list[str]]], wanted: set[str
             if line.split(":")[0] in wanted or "clang-diagnostic-error" in line or LOCK_FINDING in line}
 
 
+def changed_files() -> set[str] | None:
+    """-> what --recent looks at; None if git cannot tell."""
+    def git(*words: str) -> list[str]:
+        return subprocess.run(["git", "-C", ROOT, *words], capture_output=True, text=True, check=False).stdout.split()
+
+    newest = git("log", "-1", "--format=%ct")
+    older = newest and git("rev-list", "-1", "--first-parent", "--min-age=%d" % (int(newest[0]) - DAY_S), "HEAD")
+    if not older:
+        return None
+    base = git("merge-base", older[0], "@{upstream}") or older
+    return set(git("diff", "--name-only", base[0]) + git("ls-files", "--others", "--exclude-standard"))
+
+
+def sources_to_read(tree: Tree, changed: set[str], candidates: list[str]) -> set[str]:
+    """-> the changed ones of `candidates`, and for each changed header one that includes it."""
+    inclusions = Inclusions(tree)
+    read = changed.intersection(candidates)
+    unread = {path for path in changed if path.endswith(".h")} - inclusions.of(read)
+    for path in candidates:
+        if unread and (shown := unread & inclusions.of([path])):
+            read.add(path)
+            unread -= shown
+    return read
+
+
 def main() -> int:
     os.nice(19)  # the tests that run beside it have time limits
-    build, chosen = os.path.abspath(sys.argv[1]), sys.argv[2:]
+    build, chosen = os.path.abspath(sys.argv[1]), [word for word in sys.argv[2:] if word != "--recent"]
     with open(os.path.join(HERE, "older_sources.txt"), encoding="utf-8") as file:
         older = {line.strip() for line in file if not line.startswith("#")}
     found = {"%s: take it off tests/tidy/older_sources.txt: it is gone" % path
@@ -176,6 +207,10 @@ def main() -> int:
     tree = Tree(ROOT)
     wanted = set(chosen) or {path for path in tree.files if path.endswith((".h", ".cpp")) and path not in older}
     compiled = list(sources(build))
+    if "--recent" in sys.argv and (changed := changed_files()) is not None and ".clang-tidy" not in changed:
+        paths = sorted({each[0] for each in compiled})
+        read = sources_to_read(tree, changed & wanted, [path for path in paths if path in wanted]) | changed
+        compiled = [each for each in compiled if each[0] in read]
     found |= lint(tree, compiled, wanted, set() if chosen else older, plugin_options(build))
     print("\n".join(sorted(found)))
     print("cpp_lint: %d files, %d findings" % (len(wanted & {each[0] for each in compiled}), len(found)))

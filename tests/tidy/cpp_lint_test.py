@@ -1,6 +1,7 @@
 """Tests cpp_lint.py with clang-tidy itself, on a small tree with planted faults."""
 import os
 import shutil
+import subprocess
 import tempfile
 import unittest
 from unittest import mock
@@ -85,3 +86,31 @@ class CppLintTest(unittest.TestCase):
         compiled = [("runtime/%s.cpp" % name, name, ["-D" + name]) for name in ("a", "b", "newer")]
         self.assertEqual([(run.paths, run.flags) for run in cpp_lint.runs_of(Tree(self.root), compiled)], [
             (["runtime/a.cpp", "runtime/newer.cpp"], ["-Da", "-Dnewer"]), (["runtime/b.cpp"], ["-Db"])])
+
+    def commit(self, date):
+        for words in (["init"], ["add", "."], ["commit", "--allow-empty", "-m", date]):
+            subprocess.run(["git", "-C", self.root, "-c", "user.name=test", "-c", "user.email=test@example.org",
+                            *words], env=dict(os.environ, GIT_COMMITTER_DATE=date), capture_output=True, check=True)
+
+    def append(self, path):
+        with open(os.path.join(self.root, path), "a", encoding="utf-8") as file:
+            file.write("\n")
+
+    def test_recent_files_are_those_of_the_last_day_and_those_not_committed(self):
+        self.assertIsNone(cpp_lint.changed_files())
+        self.commit("2020-01-01T12:00:00Z")
+        self.assertIsNone(cpp_lint.changed_files())  # as in a shallow clone
+        for path, date in (("a.cpp", "2020-01-02T12"), ("b.cpp", "2020-01-05T01"), ("own.h", "2020-01-05T23")):
+            self.append("runtime/" + path)
+            self.commit(date + ":00:00Z")
+        self.append("runtime/older.cpp")
+        self.append("runtime/added.cpp")
+        self.assertEqual(cpp_lint.changed_files(),
+                         {"runtime/b.cpp", "runtime/own.h", "runtime/older.cpp", "runtime/added.cpp"})
+
+    def test_a_changed_header_is_read_through_one_source(self):
+        sources = [path for path in FILES if path.endswith(".cpp")]
+        self.assertEqual(cpp_lint.sources_to_read(Tree(self.root), {"runtime/own.h", "runtime/a.cpp"}, sources),
+                         {"runtime/a.cpp", "runtime/user.cpp"})
+        self.assertEqual(cpp_lint.sources_to_read(Tree(self.root), {"runtime/counter.h", "runtime/newer.cpp"}, sources),
+                         {"runtime/newer.cpp"})

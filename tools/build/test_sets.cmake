@@ -21,6 +21,8 @@ set(skein_release_tests
     acme_orders_test
     # endurance
     age_test oversized_requests_test silent_machine_test many_nodes_test
+    # clang-tidy on the files that have not changed, too
+    cpp_lint_of_all
     # tests of the simulator itself
     mutants_test simulate)
 
