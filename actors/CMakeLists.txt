@@ -1,2 +1,2 @@
 add_subdirectory(plan)
-skein_library(skein_actors DEPS skein_plan skein_views skein_store skein_raft skein_domain skein::caf spdlog::spdlog)
+skein_library(skein_actors DEPS skein_plan skein_events skein_raft skein::caf spdlog::spdlog)

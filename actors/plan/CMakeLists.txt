@@ -1,1 +1,1 @@
-skein_library(skein_plan DEPS skein_views skein_domain fmt::fmt skein::xxhash skein::abseil)
+skein_library(skein_plan DEPS skein_events fmt::fmt skein::xxhash skein::abseil)

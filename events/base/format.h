@@ -1,5 +1,5 @@
 // Keeps fmt's formatting code in the library: fmt 9 compiles all of it into every source that logs or calls format_to,
-// which takes three seconds each. Included before every source (tools/build/libraries.cmake).
+// which takes three seconds each. Included before every source (tools/build).
 #pragma once
 #include <fmt/format.h>
 

@@ -4,9 +4,9 @@
 // resource retries or reports it; on its way to a caller it is a Result with Errc::fault or unavailable), and a broken
 // invariant (CHECK). Nothing here throws; third-party throws are caught where they are called.
 #pragma once
+#include <expected>
 #include <string>
 #include <utility>
-#include <variant>
 
 #include "events/base/check.h"
 
@@ -65,30 +65,30 @@ inline Refusal invalid(std::string text, Detail detail = Detail::none) {
 template <class T>
 class [[nodiscard]] Result {
  public:
-  Result(T value) : v_{std::in_place_index<0>, std::move(value)} {}            // NOLINT(google-explicit-constructor)
-  Result(Refusal refusal) : v_{std::in_place_index<1>, std::move(refusal)} {}  // NOLINT(google-explicit-constructor)
+  Result(T value) : v_{std::in_place, std::move(value)} {}            // NOLINT(google-explicit-constructor)
+  Result(Refusal refusal) : v_{std::unexpect, std::move(refusal)} {}  // NOLINT(google-explicit-constructor)
 
-  explicit operator bool() const { return v_.index() == 0; }
+  explicit operator bool() const { return v_.has_value(); }
   T& operator*() & { return get(); }
   const T& operator*() const& { return get(); }
   T&& operator*() && { return std::move(get()); }
   T* operator->() { return &get(); }
   const T* operator->() const { return &get(); }
   const Refusal& refusal() const {
-    CHECK(v_.index() == 1);
-    return std::get<1>(v_);
+    CHECK(!v_.has_value());
+    return v_.error();
   }
 
  private:
   T& get() {
-    CHECK(v_.index() == 0);
-    return std::get<0>(v_);
+    CHECK(v_.has_value());
+    return *v_;
   }
   const T& get() const {
-    CHECK(v_.index() == 0);
-    return std::get<0>(v_);
+    CHECK(v_.has_value());
+    return *v_;
   }
-  std::variant<T, Refusal> v_;
+  std::expected<T, Refusal> v_;
 };
 
 template <>

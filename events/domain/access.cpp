@@ -15,7 +15,7 @@ namespace skein::access {
 namespace {
 
 constexpr std::size_t kNameMax = 64;
-constexpr std::size_t kDigestBytes = 32;
+constexpr std::size_t kTokenDigestBytes = 32;
 constexpr std::size_t kHealthOutputMax = 2048;
 
 Event beside_state(std::string id) {
@@ -45,7 +45,7 @@ bool is_token_name(const std::string& name) {
 }
 
 std::string digest_by(const EVP_MD* method, std::string_view token) {
-  std::string digest(kDigestBytes, '\0');
+  std::string digest(kTokenDigestBytes, '\0');
   const int done =
       EVP_Digest(token.data(), token.size(), reinterpret_cast<unsigned char*>(digest.data()), nullptr, method, nullptr);
   CHECK(done == 1, "OpenSSL cannot compute the digest of a token");
@@ -120,7 +120,7 @@ Result<Decision> decide(const AccessTokens& state, const Command& command, const
   if (!is_token_name(wanted.name()))
     return Refusal{Errc::invalid,
                    "invalid name '" + wanted.name() + "': use up to 64 letters, digits, '.', '-', '_', '@'"};
-  if (wanted.digest().size() != kDigestBytes) return Refusal{Errc::invalid, "the digest of a token has 32 bytes"};
+  if (wanted.digest().size() != kTokenDigestBytes) return Refusal{Errc::invalid, "the digest of a token has 32 bytes"};
   const auto is_scope = [](int each) { return each >= AccessToken::CATALOG && each <= AccessToken::Scope_MAX; };
   if (wanted.scopes_size() > AccessToken::Scope_MAX || !std::ranges::all_of(wanted.scopes(), is_scope))
     return Refusal{Errc::invalid, "a token has only the scopes catalog, metrics, console and output"};

@@ -10,7 +10,7 @@
 namespace skein::image_pins {
 namespace {
 
-constexpr std::string_view kIdPrefix = "sha256:";
+constexpr std::string_view kImageIdPrefix = "sha256:";
 constexpr std::size_t kIdDigits = 64;
 constexpr std::size_t kShortIdDigits = 12;
 constexpr std::size_t kDigestBytesMax = 512;
@@ -34,11 +34,11 @@ ImagePin pin_for(const TaskSpec& spec, const ExactImage& image) {
 }  // namespace
 
 bool is_image_id(std::string_view text) {
-  return text.starts_with(kIdPrefix) && is_hex_of(kIdDigits, text.substr(kIdPrefix.size()));
+  return text.starts_with(kImageIdPrefix) && is_hex_of(kIdDigits, text.substr(kImageIdPrefix.size()));
 }
 
 std::string short_image_id(std::string_view id) {
-  return std::string{id.substr(id.starts_with(kIdPrefix) ? kIdPrefix.size() : 0, kShortIdDigits)};
+  return std::string{id.substr(id.starts_with(kImageIdPrefix) ? kImageIdPrefix.size() : 0, kShortIdDigits)};
 }
 
 std::string short_image_id(const ExactImage& image) {

@@ -15,7 +15,7 @@ constexpr std::size_t kDigestHexMin = 32;
 constexpr std::size_t kIdHexDigits = 64;
 
 bool lower_alnum(char c) { return is_lower(c) || is_digit(c); }
-bool hex(char c) { return is_digit(c) || (c >= 'a' && c <= 'f'); }
+bool is_lower_hex(char c) { return is_digit(c) || (c >= 'a' && c <= 'f'); }
 
 // Calls `good` for each part between separators; true if there is at least one and all are.
 template <class Good>
@@ -79,7 +79,7 @@ bool is_name(std::string_view name) {
   if (slash != std::string_view::npos && looks_like_domain(first)) {
     if (!is_domain(first)) return false;
     name.remove_prefix(slash + 1);
-  } else if (name.size() == kIdHexDigits && std::all_of(name.begin(), name.end(), hex)) {
+  } else if (name.size() == kIdHexDigits && std::all_of(name.begin(), name.end(), is_lower_hex)) {
     return false;  // an image id
   }
   return all_parts(name, "/", is_path_component);
@@ -103,7 +103,7 @@ bool is_digest(std::string_view digest) {
   if (!all_parts(algorithm, "-_+.", is_algorithm_part) || value.size() < kDigestHexMin) return false;
   if (algorithm == "sha256" && value.size() != kIdHexDigits) return false;
   if (algorithm == "sha512" && value.size() != 2 * kIdHexDigits) return false;
-  return std::all_of(value.begin(), value.end(), hex);
+  return std::all_of(value.begin(), value.end(), is_lower_hex);
 }
 
 }  // namespace

@@ -9,11 +9,11 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kSaltBytes = 16;
-constexpr std::size_t kDigestBytes = 32;
+constexpr std::size_t kPayloadDigestBytes = 32;
 
 std::string salted_digest(const std::string& salt, const std::string& data) {
   static const EVP_MD* const kSha256 = EVP_MD_fetch(nullptr, "SHA256", nullptr);  // costs as much as a short digest
-  std::string digest(kDigestBytes, '\0');
+  std::string digest(kPayloadDigestBytes, '\0');
   EVP_MD_CTX* context = EVP_MD_CTX_new();
   CHECK(context != nullptr, "out of memory");
   unsigned length = 0;
@@ -22,7 +22,7 @@ std::string salted_digest(const std::string& salt, const std::string& data) {
                     EVP_DigestUpdate(context, data.data(), data.size()) == 1 &&
                     EVP_DigestFinal_ex(context, reinterpret_cast<unsigned char*>(digest.data()), &length) == 1;
   EVP_MD_CTX_free(context);
-  CHECK(done && length == kDigestBytes, "cannot compute SHA-256");
+  CHECK(done && length == kPayloadDigestBytes, "cannot compute SHA-256");
   return digest;
 }
 

@@ -29,7 +29,7 @@ struct MdContextDeleter {
 };
 using MdContext = std::unique_ptr<EVP_MD_CTX, MdContextDeleter>;
 
-const unsigned char* raw(std::string_view bytes) { return reinterpret_cast<const unsigned char*>(bytes.data()); }
+const unsigned char* note_bytes(std::string_view bytes) { return reinterpret_cast<const unsigned char*>(bytes.data()); }
 
 // HKDF-SHA256 (RFC 5869).
 std::array<unsigned char, kKeyBytes> derived_seed(std::string_view secret) {
@@ -64,10 +64,10 @@ std::string cosigned_text(std::uint64_t at_s, std::string_view text) {
 
 bool has_signed(std::string_view key, std::string_view signature, std::string_view text) {
   if (signature.size() != kSignatureBytes) return false;
-  const Pkey pkey{EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, raw(key), key.size())};
+  const Pkey pkey{EVP_PKEY_new_raw_public_key(EVP_PKEY_ED25519, nullptr, note_bytes(key), key.size())};
   const MdContext context{EVP_MD_CTX_new()};
   return pkey && EVP_DigestVerifyInit(context.get(), nullptr, nullptr, nullptr, pkey.get()) == 1 &&
-         EVP_DigestVerify(context.get(), raw(signature), signature.size(), raw(text), text.size()) == 1;
+         EVP_DigestVerify(context.get(), note_bytes(signature), signature.size(), note_bytes(text), text.size()) == 1;
 }
 
 bool is_good(const NoteKey& key, std::string_view signature, std::string_view text) {
@@ -177,7 +177,7 @@ struct NoteSigner::Pair {
     std::string signature(kSignatureBytes, '\0');
     std::size_t size = signature.size();
     CHECK(EVP_DigestSignInit(context.get(), nullptr, nullptr, nullptr, key.get()) == 1);
-    CHECK(EVP_DigestSign(context.get(), reinterpret_cast<unsigned char*>(signature.data()), &size, raw(text),
+    CHECK(EVP_DigestSign(context.get(), reinterpret_cast<unsigned char*>(signature.data()), &size, note_bytes(text),
                          text.size()) == 1);
     return signature;
   }

@@ -32,3 +32,25 @@ add_library(skein_proto STATIC ${CMAKE_CURRENT_BINARY_DIR}/cool_batch.cc $<TARGE
 add_dependencies(skein_proto skein_proto_sources)
 target_link_libraries(skein_proto PUBLIC skein::protobuf)
 target_include_directories(skein_proto SYSTEM PUBLIC ${PROJECT_BINARY_DIR})
+
+# skein_stubs(NAME PROTO...): library NAME has the stubs of their gRPC services.
+function(skein_stubs name)
+  set(stubs "")
+  foreach(proto IN LISTS ARGN)
+    set(stem ${CMAKE_CURRENT_BINARY_DIR}/${proto}.grpc.pb)
+    add_custom_command(
+      OUTPUT ${stem}.cc ${stem}.h
+      COMMAND protobuf::protoc --grpc_out=${PROJECT_BINARY_DIR} --plugin=protoc-gen-grpc=${SKEIN_GRPC_PLUGIN}
+              -I${PROJECT_SOURCE_DIR} events/proto/${proto}.proto
+      WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+      DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${proto}.proto)
+    list(APPEND headers ${stem}.h)
+    string(APPEND stubs "#include \"events/proto/${proto}.grpc.pb.cc\"\n")
+  endforeach()
+  file(CONFIGURE OUTPUT ${name}.cc CONTENT "${stubs}" @ONLY)
+  add_library(${name} STATIC ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc ${headers})
+  target_compile_options(${name} PRIVATE ${skein_abseil_flags})
+  target_link_libraries(${name} PUBLIC skein_proto skein::grpc)
+endfunction()
+skein_stubs(skein_control_wire control)  # the package skein-dev has it
+skein_stubs(skein_peer_stubs heads images volume_peers wire)

@@ -14,13 +14,14 @@ namespace {
 
 constexpr std::string_view kPositionMagic = "skein position 1\n";
 constexpr std::size_t kBlockBytes = 512;  // a disk writes a block of this size completely or not at all
-constexpr std::size_t kNameBytesMax = 128;
+constexpr std::size_t kPositionNameBytesMax = 128;
 constexpr std::size_t kEncodedPositionBytes = 56;
 
 std::string encode(const KnownPosition& known) {
-  const std::string owner = known.owner.substr(0, kNameBytesMax);
+  const std::string owner = known.owner.substr(0, kPositionNameBytesMax);
   std::string body = encode_u32(static_cast<std::uint32_t>(owner.size())) + owner + encode_position(known.last);
-  body += encode_hard_state({known.hard_state.term, known.hard_state.voted_for.substr(0, kNameBytesMax), {}, {}});
+  body +=
+      encode_hard_state({known.hard_state.term, known.hard_state.voted_for.substr(0, kPositionNameBytesMax), {}, {}});
   std::string block = std::string{kPositionMagic} + encode_u32(static_cast<std::uint32_t>(body.size())) + body;
   block += view(sha256(block));
   CHECK(block.size() <= kBlockBytes);

@@ -18,7 +18,7 @@ constexpr char kCipher[] = "rfc4106(gcm(aes))";
 constexpr unsigned kIcvBits = 128;
 constexpr std::uint16_t kOnePort = 0xffff;
 
-xfrm_address_t address_of(Ipv4 address) {
+xfrm_address_t xfrm_address_of(Ipv4 address) {
   xfrm_address_t out{};
   out.a4 = htonl(address.value);
   return out;
@@ -150,8 +150,8 @@ Result<void> Ipsec::make(const Sealing& wanted) {
 
 Result<void> Ipsec::add(const EspKey& seal) {
   xfrm_usersa_info info{};
-  info.saddr = address_of(seal.from);
-  info.id.daddr = address_of(seal.to);
+  info.saddr = xfrm_address_of(seal.from);
+  info.id.daddr = xfrm_address_of(seal.to);
   info.id.spi = htonl(seal.spi);
   info.id.proto = IPPROTO_ESP;
   info.family = info.sel.family = AF_INET;
@@ -165,7 +165,7 @@ Result<void> Ipsec::add(const EspKey& seal) {
 
 Result<void> Ipsec::remove(const EspKey& seal) {
   xfrm_usersa_id id{};
-  id.daddr = address_of(seal.to);
+  id.daddr = xfrm_address_of(seal.to);
   id.spi = htonl(seal.spi);
   id.family = AF_INET;
   id.proto = IPPROTO_ESP;

@@ -29,7 +29,7 @@ bool is_ipv6_only(nlmsghdr* header) {
 }
 
 // "::" listens on IPv4, too, unless it was told not to: that is written as no address.
-std::string address_of(int family, nlmsghdr* header) {
+std::string listening_address(int family, nlmsghdr* header) {
   const auto* const socket = static_cast<const inet_diag_msg*>(nlmsg_data(header));
   const auto& words = socket->id.idiag_src;
   const bool is_mapped = family == AF_INET6 && words[0] == 0 && words[1] == 0 && ntohl(words[2]) == 0xffff;
@@ -55,7 +55,7 @@ Result<std::set<PortKey>> Listeners::read() {
       const auto listed = netlink_.dump(question(family, protocol), [&](nlmsghdr* header) {
         const auto* socket = static_cast<const inet_diag_msg*>(nlmsg_data(header));
         if (left_out_.contains(socket->idiag_inode)) return;
-        held.insert({protocol, ntohs(socket->id.idiag_sport), address_of(family, header)});
+        held.insert({protocol, ntohs(socket->id.idiag_sport), listening_address(family, header)});
       });
       if (!listed) return listed.refusal();
     }

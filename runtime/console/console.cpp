@@ -32,7 +32,7 @@ namespace {
 using GatewayPtr = std::shared_ptr<Gateway>;
 
 constexpr std::chrono::seconds kChangeWait{25};  // shorter than the timeouts of proxies
-constexpr std::chrono::milliseconds kLookEvery{250};
+constexpr std::chrono::milliseconds kConsolePollEvery{250};
 constexpr std::size_t kEventsMax = 500;
 constexpr std::size_t kSpansDefault = 120;
 
@@ -144,7 +144,7 @@ Result<Response> changes(const GatewayPtr& gateway, const Request& request) {
     const auto until = std::chrono::steady_clock::now() + kChangeWait;
     bool changed = false;
     while (!changed && !out.gone() && std::chrono::steady_clock::now() < until) {
-      const auto records = tail->next(kLookEvery);
+      const auto records = tail->next(kConsolePollEvery);
       if (!records) return records.refusal();
       changed = !records->empty();
     }

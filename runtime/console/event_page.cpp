@@ -13,7 +13,7 @@ namespace {
 
 constexpr std::uint64_t kChunk = 1'024;
 constexpr std::uint64_t kLookedAtMax = 64 * kChunk;
-constexpr std::chrono::milliseconds kNoWait{0};
+constexpr std::chrono::milliseconds kPageNoWait{0};
 
 // The kinds for which the page has details to link to.
 const char* kind_of(const Event& event) {
@@ -32,7 +32,7 @@ Result<std::vector<RecordPtr>> read_chunk(Gateway& gateway, const std::vector<st
   std::vector<RecordPtr> picked;
   const auto tail = gateway.tail(LogIndex{first});
   for (std::uint64_t at = first; at < end;) {
-    const auto records = tail->next(kNoWait);
+    const auto records = tail->next(kPageNoWait);
     if (!records) return records.refusal();
     if (records->empty()) break;
     for (const RecordPtr& record : *records) {

@@ -12,7 +12,7 @@ namespace skein {
 namespace {
 
 constexpr std::size_t kLineMax = 256, kHealthOutputMax = 1024;
-constexpr const char* kSwitch = "skein.failure-output";
+constexpr const char* kReportSwitch = "skein.failure-output";
 
 // "some avg10=1.23 ..." -> 1.23; 0 where the kernel does not measure it.
 double pressure_of(const char* resource) {
@@ -31,7 +31,7 @@ std::uint64_t available_memory() {
 }
 
 bool is_switched_off(const AssignedTask& task) {
-  const auto says_no = [](const Label& label) { return label.key() == kSwitch && label.value() == "false"; };
+  const auto says_no = [](const Label& label) { return label.key() == kReportSwitch && label.value() == "false"; };
   return std::ranges::any_of(task.service_labels(), says_no) ||
          std::ranges::any_of(task.spec().container().labels(), says_no);
 }

@@ -18,14 +18,14 @@ namespace {
 
 constexpr std::string_view kHttp2 = "PRI ";
 constexpr std::size_t kSilentMax = 512;
-constexpr std::chrono::seconds kPatience{10};
+constexpr std::chrono::seconds kControlPatience{10};
 
 Refusal trouble(const std::string& path, std::string_view why) {
   return {Errc::fault, fmt::format("control socket {}: {}", path, why)};
 }
 Refusal trouble(const std::string& path) { return trouble(path, std::strerror(errno)); }
 
-Result<sockaddr_un> address_of(const std::string& path) {
+Result<sockaddr_un> control_address_of(const std::string& path) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (path.empty() || path.size() >= sizeof address.sun_path) return trouble(path, "the path must have 1 to 107 bytes");
@@ -55,7 +55,7 @@ Result<void> clear_the_way(const std::string& path, const sockaddr_un& address) 
 }
 
 Result<int> listen_at(const std::string& path) {
-  const auto address = address_of(path);
+  const auto address = control_address_of(path);
   if (!address) return address.refusal();
   if (auto clear = clear_the_way(path, *address); !clear) return clear.refusal();
   const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -83,8 +83,8 @@ Result<std::unique_ptr<ControlListener>> ControlListener::open(Options options) 
   const auto displaced = [refuse = std::move(options.refuse)](UniqueFd client) {
     refuse(client.release(), fmt::format("too many idle connections: at most {} at once", kSilentMax));
   };
-  auto listener =
-      PeekingListener::start(UniqueFd{*listening}, {options.path, sort, displaced, kPatience, kSilentMax, kSilentMax});
+  auto listener = PeekingListener::start(UniqueFd{*listening},
+                                         {options.path, sort, displaced, kControlPatience, kSilentMax, kSilentMax});
   if (!listener) return trouble(options.path, listener.refusal().text);
   return std::unique_ptr<ControlListener>{new ControlListener{std::move(options.path), *std::move(listener)}};
 }

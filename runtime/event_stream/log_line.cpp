@@ -27,7 +27,7 @@ EventPosition behind(const Record& record, int event) {
   return {record.index(), static_cast<std::uint32_t>(event + 1)};
 }
 
-std::string body_json(const Event& event) {
+std::string event_body_json(const Event& event) {
   const auto* field = Event::descriptor()->FindFieldByNumber(static_cast<int>(event.body_case()));
   std::string text;
   google::protobuf::util::JsonPrintOptions options;
@@ -90,7 +90,7 @@ std::string log_line(const Record& record, int event) {
   put(head, "reason", origin.reason());
   put(head, "acting_as", origin.acting_as());
   if (origin.has_cause()) head["cause_kind"] = Cause::Kind_Name(origin.cause().kind());
-  return joined(head, "event", body_json(body));
+  return joined(head, "event", event_body_json(body));
 }
 
 std::string bookmark_line(const Bookmark& bookmark) {

@@ -19,8 +19,8 @@ namespace skein {
 namespace {
 
 constexpr std::int64_t kMinuteNs = 60 * kSecondNs, kHour = 60 * kMinuteNs, kDay = 24 * kHour;
-constexpr std::uint64_t kIndexes = 1'000'000'000;    // larger numbers are seconds
-constexpr std::int64_t kSecondsMax = 9'000'000'000;  // the most that nanoseconds can represent
+constexpr std::uint64_t kIndexes = 1'000'000'000;          // larger numbers are seconds
+constexpr std::int64_t kMomentSecondsMax = 9'000'000'000;  // the most that nanoseconds can represent
 constexpr std::size_t kSizeMax = 64;
 
 std::string_view take_while(std::string_view& text, const auto& holds) {
@@ -68,7 +68,7 @@ std::optional<std::int64_t> parse_age(std::string_view text) {
     total += count * static_cast<double>(*unit);
     take_while(text, is_blank);
   }
-  return total < static_cast<double>(kSecondsMax * kSecondNs) ? std::optional{std::llround(total)} : std::nullopt;
+  return total < static_cast<double>(kMomentSecondsMax * kSecondNs) ? std::optional{std::llround(total)} : std::nullopt;
 }
 
 // The nanoseconds that the last digit of seconds with this fraction stands for.
@@ -109,7 +109,7 @@ class CalendarTime {
       if (has(kMonth) && !has(kYear)) --date.tm_year;
       seconds = seconds_of(date);
     }
-    if (seconds < 0 || seconds > kSecondsMax) return {};
+    if (seconds < 0 || seconds > kMomentSecondsMax) return {};
     const std::string fraction = parts_[kFraction] + "000000000";
     const bool is_cut = has(kFraction) || (has(kSeconds) && parts_[kBetween] != "t");
     return TimeSpan{WallTime{seconds * kSecondNs + std::stoll(fraction.substr(0, 9))},
@@ -173,7 +173,7 @@ std::optional<WallTime> parse_seconds(const std::string& text) {
   std::string fraction;
   if (!RE2::FullMatch(text, kForm, &seconds, &fraction)) return {};
   fraction += "000000000";
-  return WallTime{std::min(seconds, kSecondsMax) * kSecondNs + std::stoll(fraction.substr(0, 9))};
+  return WallTime{std::min(seconds, kMomentSecondsMax) * kSecondNs + std::stoll(fraction.substr(0, 9))};
 }
 
 std::optional<TimeSpan> parse_time(const std::string& text, WallTime now, Bound bound) {
@@ -190,7 +190,7 @@ std::optional<LogIndex> parse_index(const std::string& text) {
   return index && *index < kIndexes ? std::optional{LogIndex{*index}} : std::nullopt;
 }
 
-Refusal refused(const std::string& typed, const std::string& why) {
+Refusal refused_moment(const std::string& typed, const std::string& why) {
   return {Errc::invalid, "\"" + bounded_text(typed, kSizeMax) + (typed.size() > kSizeMax ? "…\" " : "\" ") + why};
 }
 
@@ -202,11 +202,12 @@ Result<Moment> parse_moment(const std::string& typed, WallTime now, Bound bound)
   if (const auto index = parse_index(typed)) return Moment{*index};
   const auto time = parse_time(lower_case(typed), now, bound);
   if (!time)
-    return refused(typed,
-                   "is not a time: use 10m (ago), \"yesterday 14:00\", \"2026-12-22 00:10\" (local time), an RFC 3339 "
-                   "time or a log index");
+    return refused_moment(
+        typed,
+        "is not a time: use 10m (ago), \"yesterday 14:00\", \"2026-12-22 00:10\" (local time), an RFC 3339 "
+        "time or a log index");
   if (time->first > now && bound != Bound::to)
-    return refused(typed, "is in the future: the time is " + to_the_second(now));
+    return refused_moment(typed, "is in the future: the time is " + to_the_second(now));
   if (bound == Bound::from) return Moment{time->first};
   const WallTime last{time->first.ns + time->ns - 1};
   return Moment{bound == Bound::at ? std::min(last, now) : last};
@@ -224,11 +225,12 @@ bool is_index_or_time(const std::string& typed) {
 Result<std::int64_t> parse_lifetime(const std::string& typed, WallTime now) {
   const std::string text = lower_case(typed);
   const auto end = parse_time(text, now, Bound::to);
-  if (!end) return refused(typed, "is not a duration or a time: use 30d, 12h or \"2027-01-31 18:00\" (local time)");
+  if (!end)
+    return refused_moment(typed, "is not a duration or a time: use 30d, 12h or \"2027-01-31 18:00\" (local time)");
   const bool is_duration = parse_age(text) && !text.ends_with(" ago");
   const std::int64_t end_ns = end->first.ns;
   const std::int64_t seconds = (is_duration ? now.ns - end_ns : std::max(end_ns, now.ns) - now.ns) / kSecondNs;
-  if (seconds < 1) return refused(typed, "is not in the future: the time is " + to_the_second(now));
+  if (seconds < 1) return refused_moment(typed, "is not in the future: the time is " + to_the_second(now));
   return seconds;
 }
 

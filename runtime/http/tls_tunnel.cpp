@@ -31,7 +31,7 @@ namespace {
 using SslPtr = std::unique_ptr<SSL, decltype(&SSL_free)>;
 
 constexpr std::chrono::seconds kLingerMax{1};
-constexpr std::size_t kPieceBytes = 32 * 1024;
+constexpr std::size_t kTlsPieceBytes = 32 * 1024;
 constexpr int kPumpTurnSteps = 8;  // in each direction, before other work on the loop has its turn
 // The text of Go's server, which the docker client recognises.
 constexpr std::string_view kNotTls =
@@ -127,7 +127,7 @@ class Flow {
   void taken(std::size_t count) { begin_ += count; }
 
  private:
-  std::array<char, kPieceBytes> piece_;
+  std::array<char, kTlsPieceBytes> piece_;
   std::size_t begin_ = 0, end_ = 0;
 };
 
@@ -172,7 +172,7 @@ bool TlsTunnel::Pump::pass_in() {
   for (int step = 0; in_open && step < kPumpTurnSteps; ++step) {
     if (in.is_empty()) {
       ERR_clear_error();
-      const int count = SSL_read(ssl.get(), in.room(), kPieceBytes);
+      const int count = SSL_read(ssl.get(), in.room(), kTlsPieceBytes);
       if (count > 0) {
         in.filled(static_cast<std::size_t>(count));
       } else if (waits(count)) {
@@ -211,7 +211,7 @@ bool TlsTunnel::Pump::pass_out() {
       end_out();
       return false;
     } else {
-      const ssize_t count = ::recv(plain.get(), out.room(), kPieceBytes, 0);
+      const ssize_t count = ::recv(plain.get(), out.room(), kTlsPieceBytes, 0);
       if (count < 0 && errno == EAGAIN) {
         return false;
       }

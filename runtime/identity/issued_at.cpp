@@ -22,7 +22,7 @@ Owned<ASN1_OBJECT> our_extension() {
 }
 
 // "<term> <index>"
-IssuedAt parse(std::string_view text) {
+IssuedAt parse_issued(std::string_view text) {
   const std::size_t space = text.find(' ');
   if (space == text.npos) return {};
   const auto term = parse_number<std::uint64_t>(text.substr(0, space)),
@@ -57,8 +57,8 @@ IssuedAt read_issued_at(const X509* certificate) {
   const Owned<ASN1_STRING> text{d2i_ASN1_UTF8STRING(nullptr, &der, ASN1_STRING_length(value))};
   ERR_clear_error();
   if (!text) return {};
-  return parse({reinterpret_cast<const char*>(ASN1_STRING_get0_data(text.get())),
-                static_cast<std::size_t>(ASN1_STRING_length(text.get()))});
+  return parse_issued({reinterpret_cast<const char*>(ASN1_STRING_get0_data(text.get())),
+                       static_cast<std::size_t>(ASN1_STRING_length(text.get()))});
 }
 
 }  // namespace skein

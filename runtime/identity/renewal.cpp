@@ -15,7 +15,7 @@ constexpr std::int64_t kRetryMaxNs = 300 * kSecondNs;
 // Wall time may jump, by a suspended machine or by a correction, so nobody sleeps until the end.
 constexpr std::int64_t kLookNs = 60 * kSecondNs;
 
-std::int64_t retry_after(int failures) { return std::min(kSecondNs << std::min(failures, 20), kRetryMaxNs); }
+std::int64_t renewal_retry_after(int failures) { return std::min(kSecondNs << std::min(failures, 20), kRetryMaxNs); }
 
 // This node's clock is far ahead of the issuer's: `next` would be due at once, and is hardly newer than `current`.
 bool gains_nothing(const PeerIdentity& current, const PeerIdentity& next, WallTime now) {
@@ -125,7 +125,7 @@ void Renewal::settle(const Result<void>& renewed) {
     due_ = renewal_time(parts_.identity.credentials()->self, *parts_.rng);
   }
   const bool good = renewed && is_as_wanted() && due_ > parts_.clock.now();
-  not_before_ns_ = good ? 0 : parts_.clock.steady_ns() + retry_after(failures_);
+  not_before_ns_ = good ? 0 : parts_.clock.steady_ns() + renewal_retry_after(failures_);
   failures_ = good ? 0 : failures_ + 1;
   if (!running_ && !renewed) return;  // the stop has interrupted it
   const WallTime until = parts_.identity.credentials()->self.valid_until;

@@ -27,7 +27,8 @@ namespace {
 
 using Deadline = std::chrono::steady_clock::time_point;
 
-constexpr std::chrono::seconds kEndTime{30};  // after the grace period: for SIGKILL, and for plugins to unmount volumes
+constexpr std::chrono::seconds kShutdownEndTime{
+    30};  // after the grace period: for SIGKILL, and for plugins to unmount volumes
 
 // A container that is being stopped.
 struct Stopping {
@@ -39,7 +40,7 @@ Stopping begin_stop(CrunExecutor& executor, const ContainerRecord& container, st
   const std::chrono::milliseconds grace{node::shutdown_grace_ns(container.task->spec().container(), grace_max_ns) /
                                         1'000'000};
   const auto ended = std::make_shared<std::promise<bool>>();
-  Stopping stopping{std::chrono::steady_clock::now() + grace + kEndTime, ended->get_future()};
+  Stopping stopping{std::chrono::steady_clock::now() + grace + kShutdownEndTime, ended->get_future()};
   executor.shut_down(TaskId{container.task_id}, grace,
                      [ended](const Result<ContainerInfo>& info) { ended->set_value(static_cast<bool>(info)); });
   return stopping;

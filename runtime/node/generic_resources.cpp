@@ -10,18 +10,18 @@
 namespace skein {
 namespace {
 
-struct Kind {
+struct GenericKind {
   std::set<std::string> names;
   std::optional<std::int64_t> count;
 };
 
-Result<void> add(const std::string& term, std::map<std::string, Kind>& kinds) {
+Result<void> add(const std::string& term, std::map<std::string, GenericKind>& kinds) {
   const std::size_t equals = term.find('=');
   if (equals == std::string::npos || equals == 0 || equals + 1 == term.size())
     return Refusal{Errc::invalid, "incorrect term " + term + ", missing '=' or malformed expression"};
   const std::string name = term.substr(0, equals);
   const std::string value = term.substr(equals + 1);
-  Kind& kind = kinds[name];
+  GenericKind& kind = kinds[name];
   const auto count = parse_number<std::int64_t>(value);
   if (count && (kind.count || !kind.names.empty()))
     return Refusal{Errc::invalid, "only one count is allowed for discrete resource '" + name + "'"};
@@ -47,7 +47,7 @@ GenericResource item(const std::string& kind, std::int64_t count, const std::str
 }  // namespace
 
 Result<std::vector<GenericResource>> parse_generic_resources(const std::vector<std::string>& typed) {
-  std::map<std::string, Kind> kinds;
+  std::map<std::string, GenericKind> kinds;
   for (const std::string& list : typed) {
     std::istringstream terms{list};
     for (std::string term; std::getline(terms, term, ',');)

@@ -31,7 +31,7 @@ std::uint64_t first_index() {
   return seconds * plan::CatalogIndex::kPerRecord;
 }
 
-Result<int> listen_on(const std::string& typed) {
+Result<int> listen_for_catalog(const std::string& typed) {
   const Result<TcpAddress> address = tcp_address(typed);
   return address ? listen_loopback(address->host, address->port) : address.refusal();
 }
@@ -88,7 +88,7 @@ Result<std::unique_ptr<catalog::Catalog>> serve_catalog(const DaemonConfig& conf
     spdlog::info("catalog: listening url=http://{}/v1/catalog/services", config.catalog_addr);
   }
   if (!config.catalog_dns.empty()) {
-    const Result<int> streams = listen_on(config.catalog_dns);
+    const Result<int> streams = listen_for_catalog(config.catalog_dns);
     if (!streams) return streams.refusal();
     const Result<int> datagrams = mesh::dns_datagrams_beside(*streams);
     if (!datagrams) return datagrams.refusal();

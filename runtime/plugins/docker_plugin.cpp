@@ -14,7 +14,7 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-constexpr milliseconds kFirstPause{100}, kPauseMax{2000};
+constexpr milliseconds kFirstPluginPause{100}, kPauseMax{2000};
 constexpr std::size_t kErrorMax = 1000;  // bytes of an answer that are passed on
 
 // The plugin's own word if it answered with {"Err": ...}.
@@ -49,7 +49,7 @@ std::string not_implemented_by(const std::string& plugin, const std::string& kin
 
 Result<std::string> DockerPlugin::ask(const std::string& method, const std::string& body) {
   const Time deadline = steady_clock::now() + timeout_;
-  for (milliseconds pause = kFirstPause;; pause = std::min(pause * 2, kPauseMax)) {
+  for (milliseconds pause = kFirstPluginPause;; pause = std::min(pause * 2, kPauseMax)) {
     const auto left = std::chrono::duration_cast<milliseconds>(deadline - steady_clock::now());
     PluginReply reply = post_to_plugin(address_, {method, body, std::max(left, milliseconds{1})}, gate_);
     if (reply.kind == PluginReply::Kind::answered) return std::move(reply.text);

@@ -17,7 +17,7 @@
 namespace skein {
 namespace {
 
-constexpr int kLookMs = 200;
+constexpr int kCheckPollMs = 200;
 constexpr std::uint64_t kPieceRecords = 4096;  // after a crash, these are read again one by one
 
 struct Pipe {
@@ -64,7 +64,7 @@ std::optional<std::string> listen_to(pid_t pid, int from, const LogWatch& watch)
       ::kill(pid, SIGKILL);
     }
     pollfd readable{from, POLLIN, 0};
-    if (::poll(&readable, 1, kLookMs) <= 0) continue;
+    if (::poll(&readable, 1, kCheckPollMs) <= 0) continue;
     const ssize_t size = ::read(from, part.data(), part.size());
     if (size <= 0) return stopped ? std::nullopt : std::optional{std::move(said)};
     said.append(part.data(), static_cast<std::size_t>(size));
@@ -110,7 +110,7 @@ Refusal damaged(const LogCheckOrder& order, const std::string& what) {
 }
 
 // "bad ERRC TEXT", without the first word.
-Refusal refusal_in(std::istream& words) {
+Refusal check_refusal_in(std::istream& words) {
   unsigned code = 0;
   std::string text;
   words >> code;
@@ -134,7 +134,7 @@ Result<LogCheckReport> check_log(const LogCheckOrder& order, const DataKey& key,
     report.last = LogIndex{last};
     return report;
   }
-  if (verdict == "bad") return refusal_in(words);
+  if (verdict == "bad") return check_refusal_in(words);
   words >> text >> last;
   if (verdict != "crash") return damaged(order, "an unknown place");
   if (text == "start") return damaged(order, "its first or last pages");
@@ -154,7 +154,7 @@ Result<std::vector<ChainRange>> find_damage(const LogCheckOrder& order, const Da
   std::istringstream words{*said};
   std::string verdict, part;
   words >> verdict;
-  if (verdict == "bad") return refusal_in(words);
+  if (verdict == "bad") return check_refusal_in(words);
   if (verdict == "page") return damaged(order, "a page with records");
   std::uint64_t first = 0, last = 0;
   if (verdict != "damage") {

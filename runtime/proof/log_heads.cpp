@@ -33,7 +33,7 @@ constexpr std::size_t kOlderMax = 100;     // with which one claim can be compar
 constexpr int kLowestPriority = 19;
 constexpr ReadBounds kCopyBounds{1000, 4 * 1024 * 1024};  // that another manager gets at once
 
-const Refusal kNoManager{Errc::unavailable, "this node is not a manager"};
+const Refusal kHeadsNeedManager{Errc::unavailable, "this node is not a manager"};
 
 LogIndex committed(Gateway& gateway) {
   LogIndex index;
@@ -97,7 +97,7 @@ void LogHeads::run() {
   const auto begun = std::chrono::steady_clock::now();
   background_.post_after(kLook, [this] { run(); });
   const std::shared_ptr<Gateway> manager = running_gateway();
-  const Result<void> made = manager ? make_tree(*manager) : kNoManager;
+  const Result<void> made = manager ? make_tree(*manager) : kHeadsNeedManager;
   if (!made && made.refusal().code != Errc::unavailable)
     spdlog::error("heads: cannot build the hash tree of the log error={:?}", made.refusal().text);
   if (Progress progress = *progress_.get(); made && !std::exchange(progress.has_tree, true))
@@ -179,7 +179,7 @@ Result<void> LogHeads::check_unread(LogIndex last) {
 Result<void> LogHeads::wait_for_tree(std::chrono::seconds at_most) {
   const auto progress = progress_.wait_until([](const Progress& now) { return now.has_tree || now.stopped; },
                                              std::chrono::steady_clock::now() + at_most);
-  if (gate_.is_closed()) return kNoManager;
+  if (gate_.is_closed()) return kHeadsNeedManager;
   if (progress) return {};
   return Refusal{Errc::unavailable,
                  "manager " + parts_.node_id +
@@ -236,7 +236,7 @@ Result<LogHeads::Made> LogHeads::last_made() {
 
 Result<LogHeads::Made> LogHeads::make_in_turn() {
   const std::shared_ptr<Gateway> gateway = running_gateway();
-  if (!gateway) return kNoManager;
+  if (!gateway) return kHeadsNeedManager;
   if (Result<void> ready = wait_for_tree(kTreeWait); !ready) return ready.refusal();
   if (Result<void> fresh = gateway->barrier(); !fresh) return fresh.refusal();
   const LogIndex last = committed(*gateway);
@@ -270,7 +270,7 @@ Result<LogHeads::Made> LogHeads::make_in_turn() {
 // they do not store again.
 Result<LogHeads::Made> LogHeads::last_made_in_turn() {
   const std::shared_ptr<Gateway> gateway = running_gateway();
-  if (!gateway) return kNoManager;
+  if (!gateway) return kHeadsNeedManager;
   if (Result<void> ready = wait_for_tree(kTreeWait); !ready) return ready.refusal();
   const LogIndex committed_now = committed(*gateway);
   if (Result<void> sound = check_unread(committed_now); !sound) return sound.refusal();
@@ -300,7 +300,7 @@ Result<wire::Cosignature> LogHeads::ask(const ManagerSeen& manager, const std::s
 
 Result<void> LogHeads::gather(const std::string& text, const Gateway& gateway, Made& made) const {
   const std::vector<ManagerSeen> managers = gateway.managers();
-  std::vector<Result<wire::Cosignature>> answers(managers.size(), kNoManager);
+  std::vector<Result<wire::Cosignature>> answers(managers.size(), kHeadsNeedManager);
   run_in_parallel(managers.size(), [&](std::size_t i) { answers[i] = ask(managers[i], text); });
   SignedLogHead& head = made.signed_head;
   head.voters = static_cast<std::uint32_t>(managers.size());
@@ -332,7 +332,7 @@ Result<wire::Cosignature> LogHeads::cosign(const std::string& text) {
     return invalid("this is not a head of this swarm's log");
   const Gate::Pass pass = gate_.enter();
   const std::shared_ptr<Gateway> gateway = running_gateway();
-  if (!gateway) return kNoManager;
+  if (!gateway) return kHeadsNeedManager;
   if (Result<void> ready = wait_for_tree(kTreeWaitOfPeer); !ready) return ready.refusal();
   const LogIndex last{checkpoint->head.size};
   const auto here = gateway->tail(std::max(last, gateway->first_index()))->next(kCatchUp);
@@ -351,7 +351,7 @@ Result<wire::Cosignature> LogHeads::cosign(const std::string& text) {
 
 Result<SignedLogHead> LogHeads::sign_head() {
   const Gate::Pass pass = gate_.enter();
-  if (!pass) return kNoManager;
+  if (!pass) return kHeadsNeedManager;
   Result<Made> made = make();
   if (!made) return made.refusal();
   add_witnessed(*made, kWitnessWait);
@@ -360,7 +360,7 @@ Result<SignedLogHead> LogHeads::sign_head() {
 
 Result<SignedLogHead> LogHeads::last_head() {
   const Gate::Pass pass = gate_.enter();
-  if (!pass) return kNoManager;
+  if (!pass) return kHeadsNeedManager;
   Result<Made> made = last_made();
   if (!made) return made.refusal();
   add_witnessed(*made, std::chrono::seconds{0});
@@ -381,7 +381,7 @@ Result<VerifiedLog> LogHeads::verify(bool deep, const LogWatch& watch) {
 Result<VerifiedLog> LogHeads::verify_once(bool deep, const LogWatch& watch) {
   const Gate::Pass pass = gate_.enter();
   const std::shared_ptr<Gateway> gateway = running_gateway();
-  if (!gateway) return kNoManager;
+  if (!gateway) return kHeadsNeedManager;
   if (Result<void> there = parts_.log->check_in_place(); !there) return there.refusal();
   const LogIndex first = parts_.log->first(),
                  last = std::max(committed(*gateway), last_signed_record(parts_.directory, *parts_.log));
@@ -410,7 +410,7 @@ Result<VerifiedLog> LogHeads::verify_once(bool deep, const LogWatch& watch) {
 Result<HistoryPiece> LogHeads::copy(LogIndex upto) {
   const Gate::Pass pass = gate_.enter();
   const std::shared_ptr<Gateway> gateway = running_gateway();
-  if (!gateway) return kNoManager;
+  if (!gateway) return kHeadsNeedManager;
   if (upto > committed(*gateway)) return Refusal{Errc::not_found, "that record is not committed here"};
   return records_upto(*parts_.log, upto, kCopyBounds);
 }
@@ -430,7 +430,7 @@ Result<HistoryPiece> LogHeads::copy_from_others(const Gateway& gateway, LogIndex
 Result<std::uint64_t> LogHeads::repair(const LogWatch& watch) {
   const Gate::Pass pass = gate_.enter();
   const std::shared_ptr<Gateway> gateway = running_gateway();
-  if (!gateway) return kNoManager;
+  if (!gateway) return kHeadsNeedManager;
   const LogWatch both = until_stopped(watch);
   const auto damaged = find_damage(check_of(parts_.log->first(), committed(*gateway)), parts_.key, both);
   parts_.log->forget_ended_readers();
@@ -444,7 +444,7 @@ Result<std::uint64_t> LogHeads::repair(const LogWatch& watch) {
 Result<Claim> LogHeads::prove(const std::vector<LogIndex>& records, const std::vector<std::uint64_t>& older) {
   if (records.size() > kRecordsMax || older.size() > kOlderMax) return too_much();
   const Gate::Pass pass = gate_.enter();
-  if (!pass) return kNoManager;
+  if (!pass) return kHeadsNeedManager;
   Result<Made> made = make();
   if (made) add_witnessed(*made, kWitnessWait);
   return made ? claim_by(*made, records, older) : made.refusal();
@@ -453,7 +453,7 @@ Result<Claim> LogHeads::prove(const std::vector<LogIndex>& records, const std::v
 Result<Claim> LogHeads::prove_by_last_head(const std::vector<LogIndex>& records) {
   if (records.size() > kRecordsMax) return too_much();
   const Gate::Pass pass = gate_.enter();
-  if (!pass) return kNoManager;
+  if (!pass) return kHeadsNeedManager;
   Result<Made> made = last_made();
   if (made) add_witnessed(*made, std::chrono::seconds{0});
   return made ? claim_by(*made, records, {}) : made.refusal();

@@ -17,13 +17,13 @@ namespace skein {
 namespace {
 
 constexpr int kBusyTriesMax = 600;
-constexpr std::chrono::seconds kBusyPause{1};
+constexpr std::chrono::seconds kBusyPeerPause{1};
 
 // Repeats the call while the other side is busy.
 Result<void> retry_while_busy(const std::function<Result<void>()>& ask, const Gate& gate, const std::stop_token& stop) {
   Result<void> taken = ask();
   for (int tries = 1; !taken && taken.refusal().code == Errc::exhausted && tries < kBusyTriesMax; ++tries) {
-    if (!gate.wait_for(kBusyPause) || stop.stop_requested()) break;
+    if (!gate.wait_for(kBusyPeerPause) || stop.stop_requested()) break;
     taken = ask();
   }
   return taken;

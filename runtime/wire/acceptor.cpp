@@ -19,7 +19,7 @@ constexpr int kSilentSeconds = 5;
 constexpr std::size_t kWaitingMax = 512;
 constexpr std::size_t kWaitingPerAddressMax = 32;
 
-int port_of(int fd) {
+int acceptor_port_of(int fd) {
   sockaddr_storage bound{};
   socklen_t size = sizeof bound;
   ::getsockname(fd, reinterpret_cast<sockaddr*>(&bound), &size);
@@ -33,7 +33,7 @@ Result<std::unique_ptr<Acceptor>> Acceptor::listen(const std::string& addr, Take
   Result<UniqueFd> socket = open_listen_socket(addr);
   if (!socket) return socket.refusal();
   ::setsockopt(socket->get(), IPPROTO_TCP, TCP_DEFER_ACCEPT, &kSilentSeconds, sizeof kSilentSeconds);
-  const int port = port_of(socket->get());
+  const int port = acceptor_port_of(socket->get());
   const auto sort = [take = std::move(take)](std::string_view first) -> PeekingListener::Take {
     std::optional<std::string> name = server_name_in(first);
     if (!name) return nullptr;

@@ -15,7 +15,7 @@
 namespace skein {
 namespace {
 
-constexpr int kBacklog = 1024;
+constexpr int kWireBacklog = 1024;
 
 // Returns the error number, or 0.
 int bind_socket(const HostPort& addr, bool may_be_missing, UniqueFd& socket) {
@@ -50,7 +50,7 @@ Result<UniqueFd> open_listen_socket(const std::string& addr) {
   UniqueFd socket;
   const bool has_both = parts.host == "0.0.0.0" && bind_socket({"::", parts.port}, false, socket) == 0;
   if (const int error = has_both ? 0 : bind_socket(parts, true, socket); error != 0) return cannot_listen(addr, error);
-  if (::listen(socket.get(), kBacklog) != 0) return cannot_listen(addr, errno);
+  if (::listen(socket.get(), kWireBacklog) != 0) return cannot_listen(addr, errno);
   if (!check_listen_address(addr))
     spdlog::warn("wire: this machine lacks the listen address; other nodes can connect when it is there addr={}", addr);
   return socket;

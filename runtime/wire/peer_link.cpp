@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t kMessagesMax = 4096;
 constexpr std::size_t kUnsentBytesMax = 64 * 1024 * 1024;
-constexpr std::size_t kBatchBytes = 1024 * 1024;  // begun before this; one message may be larger
+constexpr std::size_t kLinkBatchBytes = 1024 * 1024;  // begun before this; one message may be larger
 // A stream whose direct connection has failed is replaced, because a ticket works once.
 constexpr std::chrono::seconds kDirectAgainAfter{30};
 // While a direct connection is in use, its stream gets empty batches. So gRPC notices a dead peer, and its threads at
@@ -126,7 +126,7 @@ void PeerLink::renew_channel() {
 
 wire::RaftBatch PeerLink::next_batch() {
   wire::RaftBatch batch;
-  for (std::size_t bytes = 0; bytes < kBatchBytes && !waiting_.empty(); waiting_.pop_front()) {
+  for (std::size_t bytes = 0; bytes < kLinkBatchBytes && !waiting_.empty(); waiting_.pop_front()) {
     RaftMessage& added = *batch.add_messages();
     added = raft::to_wire(waiting_.front().message);
     bytes += added.ByteSizeLong();
@@ -146,7 +146,7 @@ void PeerLink::send_directly(Stream& stream) {
   const auto now = std::chrono::steady_clock::now();
   while (!waiting_.empty() && !stream.flushing) {
     std::string frame;
-    for (; frame.size() < kBatchBytes && !waiting_.empty(); waiting_.pop_front()) {
+    for (; frame.size() < kLinkBatchBytes && !waiting_.empty(); waiting_.pop_front()) {
       waiting_bytes_ -= waiting_.front().bytes;
       append_to_batch(waiting_.front().message, frame);
     }

@@ -15,17 +15,17 @@
 namespace skein {
 namespace {
 
-struct Address {
+struct ProbedAddress {
   sockaddr_storage bytes{};
   socklen_t size = 0;
 };
 
 // "10.0.0.1:2377" or "[fd00::1]:2377".
-std::optional<Address> parse(const std::string& text) {
+std::optional<ProbedAddress> parse(const std::string& text) {
   const auto colon = text.rfind(':');
   const auto port = colon == std::string::npos ? std::nullopt : parse_number<std::uint16_t>(text.substr(colon + 1));
   if (!port) return std::nullopt;
-  Address address;
+  ProbedAddress address;
   if (text.front() == '[') {
     auto& v6 = reinterpret_cast<sockaddr_in6&>(address.bytes);
     v6.sin6_family = AF_INET6;
@@ -45,7 +45,7 @@ std::optional<Address> parse(const std::string& text) {
 class TcpProbe final : public MachineProbe {
  public:
   explicit TcpProbe(const std::string& addr) {
-    const std::optional<Address> to = parse(addr);
+    const std::optional<ProbedAddress> to = parse(addr);
     if (!to) return;
     fd_ = ::socket(to->bytes.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, IPPROTO_TCP);
     if (fd_ < 0) return;

@@ -11,7 +11,7 @@
 namespace skein {
 namespace {
 
-std::optional<WireVersions> parse(std::string_view text) {
+std::optional<WireVersions> parse_release(std::string_view text) {
   const std::size_t dash = text.find('-');
   if (dash == text.npos) return std::nullopt;
   const auto oldest = parse_number<int>(text.substr(0, dash)), newest = parse_number<int>(text.substr(dash + 1));
@@ -31,7 +31,7 @@ const std::string& process_token() {
 std::string to_text(const WireVersions& versions) { return fmt::format("{}-{}", versions.oldest, versions.newest); }
 
 Result<int> agree(const WireVersions& ours, std::string_view theirs) {
-  const std::optional<WireVersions> caller = parse(theirs);
+  const std::optional<WireVersions> caller = parse_release(theirs);
   if (!caller) return Refusal{Errc::failed_precondition, "the caller sent no version of the wire protocol"};
   const int both = std::min(ours.newest, caller->newest);
   if (both >= ours.oldest && both >= caller->oldest) return both;

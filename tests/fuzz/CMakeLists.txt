@@ -1,7 +1,6 @@
 # One program of all targets: *_fuzz.cpp of every owner. With clang and -DSKEIN_LIBFUZZER=ON also one for libFuzzer.
-set(skein_fuzzed skein_api skein_build skein_containers skein_images skein_http skein_domain skein_store skein_raft
-    skein_netmesh skein_wire skein_catalog skein_proof skein_plan skein_entry skein_event_stream skein_acme
-    skein_volumes skein_test_support)
+set(skein_fuzzed skein_api skein_containers skein_system skein_query skein_events skein_raft
+    skein_netmesh skein_wire skein_entry skein_plan skein_test_support)
 # The readers of daemon.json, of access rules and of Traefik's rules, without their libraries, which need all actors.
 set(skein_fuzzed_sources ${PROJECT_SOURCE_DIR}/runtime/node/config/config_file.cpp
     ${PROJECT_SOURCE_DIR}/runtime/node/config/flag_table.cpp ${PROJECT_SOURCE_DIR}/runtime/access/access_rules.cpp

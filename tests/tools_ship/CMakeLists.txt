@@ -1,1 +1,1 @@
-skein_test(tools_ship_test DEPS skein_cli skein_event_stream skein_control_fixture TIMEOUT 300)
+skein_test(tools_ship_test DEPS skein_cli skein_api skein_control_fixture TIMEOUT 300)

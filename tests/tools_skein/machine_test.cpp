@@ -152,7 +152,7 @@ TEST(MachineCertsTest, ServerCertificatesNameTheirHostsAndClientsAreRenewedInTim
 }
 
 TEST(DaemonSettingsTest, KeepWhatTheHostHadAndAddWhatWasAsked) {
-  const HostFacts facts = parse_facts(
+  const HostSurvey facts = parse_facts(
       "machine=x86_64\nname=old-name\nversion=0.1.0\ndocker=yes\nsettings:\n"
       "{\"labels\": [\"disk=ssd\"], \"mtu\": 1400, \"log-driver\": \"local\"}\n");
   EXPECT_EQ(facts.name, "old-name");

@@ -1,13 +1,21 @@
-# One library per folder with a CMakeLists.txt, one test program per folder of tests/ with one.
+# Libraries, and one test program per folder of tests/ with a CMakeLists.txt.
 
-# skein_sources(VARIABLE): every .cpp of the current folder and of those below it that have no CMakeLists.txt.
+# skein_sources(VARIABLE [FOLDERS ...] [WITHOUT ...]): every .cpp below FOLDERS, or below the current folder. Left out
+# are the paths WITHOUT, and folders with their own CMakeLists.txt.
 function(skein_sources variable)
-  file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
-  file(GLOB_RECURSE lists CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*/CMakeLists.txt)
-  foreach(list IN LISTS lists)
-    get_filename_component(other ${list} DIRECTORY)
-    list(FILTER sources EXCLUDE REGEX "^${other}/")
+  cmake_parse_arguments(arg "" "" "FOLDERS;WITHOUT" ${ARGN})
+  set(here ${CMAKE_CURRENT_SOURCE_DIR})
+  file(GLOB_RECURSE sources RELATIVE ${here} CONFIGURE_DEPENDS ${here}/*.cpp)
+  file(GLOB_RECURSE lists RELATIVE ${here} CONFIGURE_DEPENDS ${here}/*/CMakeLists.txt)
+  list(TRANSFORM lists REPLACE "/CMakeLists.txt$" "")
+  foreach(other IN LISTS lists arg_WITHOUT)
+    list(FILTER sources EXCLUDE REGEX "^${other}(/|$)")
   endforeach()
+  if(arg_FOLDERS)
+    list(JOIN arg_FOLDERS "|" folders)
+    list(FILTER sources INCLUDE REGEX "^(${folders})/")
+  endif()
+  list(TRANSFORM sources PREPEND ${here}/)
   set(${variable} ${sources} PARENT_SCOPE)
 endfunction()
 
@@ -45,42 +53,46 @@ function(skein_batches variable name)
   set(${variable} ${compiled} PARENT_SCOPE)
 endfunction()
 
-# For every target. The header leaves fmt's formatting code in its library; clang has other names for what is in there.
-set(skein_options ${skein_warnings})
-if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-  list(APPEND skein_options "SHELL:-include events/base/format.h")
-endif()
-
-# skein_library(NAME [DEPS ...]): the current folder's sources that are no tests become library NAME.
-function(skein_library name)
+function(skein_static_library name)
   cmake_parse_arguments(arg "" "" "DEPS" ${ARGN})
-  skein_sources(sources)
+  skein_sources(sources ${arg_UNPARSED_ARGUMENTS})
   list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
-  if(NOT sources)
-    add_library(${name} INTERFACE)
-    target_include_directories(${name} INTERFACE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-    target_link_libraries(${name} INTERFACE ${arg_DEPS})
-    return()
-  endif()
   skein_batches(sources ${name} ${sources})
   add_library(${name} STATIC ${sources})
   target_include_directories(${name} PUBLIC ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-  target_compile_options(${name} PRIVATE ${skein_options})
   target_link_libraries(${name} PUBLIC ${arg_DEPS})
+endfunction()
+
+# skein_library(NAME [FOLDERS ...] [WITHOUT ...] [DEPS ...]): library NAME of what skein_sources() finds.
+function(skein_library name)
+  skein_static_library(${name} ${ARGN})
+  target_compile_options(${name} PRIVATE ${skein_warnings})
+  if(NOT name IN_LIST skein_hot_targets)
+    skein_use_precompiled(${name} skein_headers)
+  elseif(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")  # clang has other names for what the header leaves in fmt's library
+    target_compile_options(${name} PRIVATE "SHELL:-include events/base/format.h")
+  endif()
+endfunction()
+
+# skein_small_sources(TARGET SOURCE...): adds sources that compile more quickly without the precompiled header.
+function(skein_small_sources target)
+  target_sources(${target} PRIVATE ${ARGN})
+  set_source_files_properties(${ARGN} PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 endfunction()
 
 function(skein_test_settings target)
   target_include_directories(${target} PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-  target_compile_options(${target} PRIVATE ${skein_options} ${skein_test_flags})
+  target_compile_options(${target} PRIVATE ${skein_warnings} ${skein_test_flags})
   target_link_options(${target} PRIVATE ${skein_quick_link})
   target_compile_definitions(${target} PRIVATE SKEIN_TEST_DATA="tests/data")  # from the root
   target_link_libraries(${target} PRIVATE GTest::gtest GTest::gmock GTest::gtest_main spdlog::spdlog fmt::fmt
                         skein::protobuf nlohmann_json::nlohmann_json)
+  skein_use_precompiled(${target} skein_test_headers)
 endfunction()
 
-# skein_test_library(NAME [DEPS ...]): like skein_library, for fakes and fixtures that several test programs share.
+# skein_test_library(NAME [DEPS ...]): the current folder's fakes and fixtures, which several test programs share.
 function(skein_test_library name)
-  skein_library(${name} ${ARGN})
+  skein_static_library(${name} ${ARGN})
   skein_test_settings(${name})
 endfunction()
 
@@ -111,7 +123,7 @@ function(skein_test name)
   endif()
 endfunction()
 
-find_package(Python3 REQUIRED COMPONENTS Interpreter)  # once: each time it runs the interpreter
+find_program(Python3_EXECUTABLE python3 REQUIRED)
 
 # skein_python_test(NAME SCRIPT [ARGUMENTS ...]): a test written in Python; it finds the build's programs under bin/.
 function(skein_python_test name)

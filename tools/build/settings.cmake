@@ -24,8 +24,8 @@ endif()
 # These run for each record, task or request, and get -O2. All other code spends its time in system calls and libraries.
 # It gets -O1 without the passes that take longest, which compiles in two thirds of the time. It must not get -Og: the
 # linker keeps one copy of each template, and the hot code may call that one.
-set(skein_hot_targets skein_base skein_proto_hot skein_domain skein_views skein_store skein_raft skein_proof skein_plan
-                      skein_http skein_query)
+# Only the hot ones have line numbers for a debugger, which cost 5 % of the time.
+set(skein_hot_targets skein_base skein_event_loop skein_proto_hot skein_events skein_raft skein_plan skein_query)
 set(skein_cool_flags -O1)
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   list(APPEND skein_cool_flags -fno-inline-functions-called-once --param=max-inline-insns-single=20 -fno-tree-pta
@@ -35,8 +35,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
 endif()
 
 if(SKEIN_KIND STREQUAL "release")
-  set(skein_kind_flags "$<IF:$<IN_LIST:$<TARGET_PROPERTY:NAME>,${skein_hot_targets}>,-O2,${skein_cool_flags}>" -g1)
-  set(skein_test_flags ${skein_quick_flags} -g0)  # most of a test runs once
+  set(skein_kind_flags "$<IF:$<IN_LIST:$<TARGET_PROPERTY:NAME>,${skein_hot_targets}>,-O2;-g1,${skein_cool_flags}>")
+  set(skein_test_flags ${skein_quick_flags})  # most of a test runs once
 elseif(SKEIN_KIND STREQUAL "debug")
   set(skein_kind_flags -O0 -g)
 elseif(SKEIN_KIND STREQUAL "asan")
@@ -62,7 +62,7 @@ add_compile_options(-fno-semantic-interposition)
 add_compile_definitions(SKEIN_VERSION="${PROJECT_VERSION}")
 
 # See skein_batches() in libraries.cmake. Small batches make a whole build slower, and a build after an edit quicker.
-set(SKEIN_BATCH_SIZE 48 CACHE STRING "the most sources that are compiled at once; 1 compiles each alone")
+set(SKEIN_BATCH_SIZE 80 CACHE STRING "the most sources that are compiled at once; 1 compiles each alone")
 set(SKEIN_EDITED "" CACHE STRING "sources that are compiled alone, as paths from the root; tools/build/build sets it")
 
 # The compiler takes up to 2.5 GiB for a batch, so a machine with many cores and little memory runs fewer at a time.
@@ -107,7 +107,6 @@ function(skein_pkg name)
   pkg_check_modules(${name} REQUIRED IMPORTED_TARGET ${ARGN})
   add_library(skein::${name} ALIAS PkgConfig::${name})
 endfunction()
-skein_pkg(shared_grpc grpc++)
 skein_pkg(lmdb lmdb)
 skein_pkg(shared_curl libcurl)
 skein_pkg(archive libarchive)

@@ -14,7 +14,7 @@ target_link_libraries(skein_etcd_stubs PUBLIC skein::protobuf skein::grpc)
 add_executable(skein_load EXCLUDE_FROM_ALL main.cpp load_targets.cpp)
 target_include_directories(skein_load PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
 target_compile_options(skein_load PRIVATE ${skein_warnings})
-target_link_libraries(skein_load PRIVATE skein_control_wire skein_grpc skein_base skein_etcd_stubs fmt::fmt)
+target_link_libraries(skein_load PRIVATE skein_control_wire skein_wire skein_base skein_etcd_stubs fmt::fmt)
 
 add_executable(skein_simulated_workers EXCLUDE_FROM_ALL simulated_workers.cpp)
 target_include_directories(skein_simulated_workers PRIVATE ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})

@@ -1,8 +1,9 @@
 add_executable(skeind main.cpp)
 target_compile_options(skeind PRIVATE ${skein_warnings})
 target_link_libraries(skeind PRIVATE skein_node)
+skein_use_precompiled(skeind skein_headers)
 if(NOT SKEIN_KIND MATCHES "asan|tsan")  # which brings an allocator of its own
-  target_sources(skeind PRIVATE allocator.cpp)
+  skein_small_sources(skeind allocator.cpp)
   if(CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")  # Debian 12's linkers cannot do it for arm64
     target_link_options(skeind PRIVATE -Wl,-z,pack-relative-relocs)  # 0.9 MiB that are read at each start
   endif()

@@ -31,8 +31,8 @@ void wait_until_header_is_read(int client) {
 }
 
 // Sends what the container has written so far, if requested, before the live streams.
-void replay_log(const ApiContext& context, const ContainerRecord& container, const StreamPump::Options& wanted,
-                Duplex& client) {
+void replay_output(const ApiContext& context, const ContainerRecord& container, const StreamPump::Options& wanted,
+                   Duplex& client) {
   LogQuery query;
   query.out = wanted.out, query.err = wanted.err;
   wait_until_header_is_read(client.fd());
@@ -87,7 +87,7 @@ Result<Response> attach(const ApiContext& context, const Request& request, bool 
   if (!query.flag("stream"))
     return upgraded(request, raw,
                     [&context, container = *container, wanted, logs = query.flag("logs")](Duplex& client) {
-                      if (logs) replay_log(context, container, wanted, client);
+                      if (logs) replay_output(context, container, wanted, client);
                     });
   if (is_standalone(*container) && !context.standalone.run(*container, {ContainerCommand::Kind::prepare}))
     return upgraded(request, raw, [](Duplex&) {});  // the call that starts it reports why it cannot run
@@ -101,7 +101,7 @@ Result<Response> attach(const ApiContext& context, const Request& request, bool 
   context.notify(*container, "attach");
   return upgraded(request, raw,
                   [&context, container = *container, wanted, kept, end, logs = query.flag("logs")](Duplex& client) {
-                    if (logs) replay_log(context, container, wanted, client);
+                    if (logs) replay_output(context, container, wanted, client);
                     if (run_attached(container, std::move(*kept), wanted, client)) end->wait_for(kEndTime);
                   });
 }

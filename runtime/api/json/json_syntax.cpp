@@ -11,7 +11,7 @@ bool is_blank(char c) { return c == ' ' || c == '\t' || c == '\r' || c == '\n'; 
 bool is_of_word(char c) { return is_alphanumeric(c) || c == '-' || c == '+' || c == '.'; }
 
 // Where a text is in a document: the open objects and lists, and what came last.
-class Place {
+class SyntaxPosition {
  public:
   void pass(std::string_view text) {
     for (std::size_t at = 0; at < text.size(); ++at) {
@@ -54,7 +54,7 @@ std::string json_syntax_error(std::string_view text, std::size_t read) {
   if (read > text.size()) return "invalid JSON: unexpected EOF";
   std::size_t at = std::max<std::size_t>(read, 1) - 1;
   while (at > 0 && is_of_word(text[at]) && is_of_word(text[at - 1])) --at;
-  Place place;
+  SyntaxPosition place;
   place.pass(text.substr(0, at));
   if (place.after_document()) return "unexpected content after JSON";
   return std::string{"invalid JSON: invalid character '"} + text[at] + "' " + place.expected();

@@ -64,7 +64,7 @@ void merge(std::vector<Notice>& into, Notice notice) {
 
 using ServiceSpecPtr = std::shared_ptr<const ServiceSpec>;
 
-struct KnownTask {
+struct NarratedTask {
   std::string service_id;
   ServiceSpecPtr spec;  // the one it was born with
   std::uint64_t slot = 0;
@@ -84,8 +84,8 @@ struct EventNarrator::State {
   void named(const AggregateRow& row, const Event& event);
   void cluster_volume(const Event& event);
   void task(const Event& event);
-  void observe(const std::string& id, KnownTask& task, const TaskStatus& status);
-  void tell_container(const char* action, const std::string& id, const KnownTask& task, Attributes more = {});
+  void observe(const std::string& id, NarratedTask& task, const TaskStatus& status);
+  void tell_container(const char* action, const std::string& id, const NarratedTask& task, Attributes more = {});
   void say(const char* type, const char* action, const std::string& id, Attributes attributes) {
     merge(notices, {type, action, id, std::move(attributes), true, at_ns});
   }
@@ -94,8 +94,8 @@ struct EventNarrator::State {
   std::map<std::string, Service> services;
   std::map<std::string, ServiceSpecPtr> specs;  // the current one of each service
   std::map<std::string, Node> nodes;
-  std::map<std::string, std::string> names;  // by id; of the other kinds that have names
-  std::map<std::string, KnownTask> tasks;    // of this node, and those without one yet
+  std::map<std::string, std::string> names;   // by id; of the other kinds that have names
+  std::map<std::string, NarratedTask> tasks;  // of this node, and those without one yet
   std::vector<Notice> notices;
   std::int64_t at_ns = 0;
 };
@@ -191,7 +191,7 @@ void EventNarrator::State::task(const Event& event) {
   if (event.has_task_reaped() || elsewhere) tasks.erase(it);
 }
 
-void EventNarrator::State::observe(const std::string& id, KnownTask& task, const TaskStatus& status) {
+void EventNarrator::State::observe(const std::string& id, NarratedTask& task, const TaskStatus& status) {
   const TaskState before = std::exchange(task.state, status.state());
   if (task.container_id.empty() && !status.container_id().empty()) {
     task.container_id = status.container_id();
@@ -211,7 +211,7 @@ void EventNarrator::State::observe(const std::string& id, KnownTask& task, const
     tell_container("die", id, task, {{"exitCode", std::to_string(status.exit_code())}});
 }
 
-void EventNarrator::State::tell_container(const char* action, const std::string& id, const KnownTask& task,
+void EventNarrator::State::tell_container(const char* action, const std::string& id, const NarratedTask& task,
                                           Attributes more) {
   const ServiceSpec none;
   const ServiceSpec& spec = task.spec ? *task.spec : none;

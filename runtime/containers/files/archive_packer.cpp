@@ -20,7 +20,7 @@
 namespace skein {
 namespace {
 
-constexpr std::size_t kBlockBytes = 64 * 1024;
+constexpr std::size_t kArchiveBlockBytes = 64 * 1024;
 constexpr const char* kCapability = "security.capability";
 constexpr const char* kOpaqueName = ".wh..opq";  // after ".wh.": marks a folder that hides the one in lower layers
 
@@ -204,7 +204,7 @@ Result<void> ArchivePacker::write_whiteout(const std::string& shown) {
 
 // Copies the size in the header: data that was added since is left out, and libarchive pads a file that has shrunk.
 Result<void> ArchivePacker::copy(int file, const std::string& shown) {
-  std::array<char, kBlockBytes> block;
+  std::array<char, kArchiveBlockBytes> block;
   while (true) {
     const ssize_t count = ::read(file, block.data(), block.size());
     if (count < 0 && errno == EINTR) continue;

@@ -34,7 +34,7 @@ constexpr std::size_t kChunkHead = 12, kChunksMax = 128;
 
 int level_of(const LogLine& line) { return line.error_stream ? kErrorLevel : kInfoLevel; }
 
-std::string short_id(const std::string& id) {
+std::string logged_id(const std::string& id) {
   const auto from = id.starts_with("sha256:") ? std::size_t{7} : 0;
   return id.substr(from, 12);
 }
@@ -117,9 +117,9 @@ LogMessages::LogMessages(LogDestination destination, const ContainerRecord& cont
               {"_tag", tag_},
               {"_created", rfc3339(container.created)}};
   else
-    about_ = {{"CONTAINER_ID", short_id(container.id)}, {"CONTAINER_ID_FULL", container.id},
-              {"CONTAINER_NAME", container.name},       {"CONTAINER_TAG", tag_},
-              {"IMAGE_NAME", container.image},          {"SYSLOG_IDENTIFIER", tag_}};
+    about_ = {{"CONTAINER_ID", logged_id(container.id)}, {"CONTAINER_ID_FULL", container.id},
+              {"CONTAINER_NAME", container.name},        {"CONTAINER_TAG", tag_},
+              {"IMAGE_NAME", container.image},           {"SYSLOG_IDENTIFIER", tag_}};
 }
 
 std::vector<std::string> LogMessages::of(const LogLine& line, std::string_view text) const {
@@ -181,10 +181,10 @@ Fields log_details(const ContainerRecord& container) {
 }
 
 std::string expand_tag(const std::string& tag, const ContainerRecord& container) {
-  const std::map<std::string, std::string> words{{"ID", short_id(container.id)},
+  const std::map<std::string, std::string> words{{"ID", logged_id(container.id)},
                                                  {"FullID", container.id},
                                                  {"Name", container.name},
-                                                 {"ImageID", short_id(container.image_id)},
+                                                 {"ImageID", logged_id(container.image_id)},
                                                  {"ImageFullID", container.image_id},
                                                  {"ImageName", container.image},
                                                  {"Command", join_text(container.argv, " ")},

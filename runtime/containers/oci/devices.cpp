@@ -18,8 +18,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* kDevices = "/dev";
-constexpr std::array<std::string_view, 6> kOwn{"/dev/pts",    "/dev/shm",     "/dev/fd",
-                                               "/dev/mqueue", "/dev/console", "/dev/ptmx"};
+constexpr std::array<std::string_view, 6> kOwnDevices{"/dev/pts",    "/dev/shm",     "/dev/fd",
+                                                      "/dev/mqueue", "/dev/console", "/dev/ptmx"};
 
 Refusal no_device(const std::string& path, const std::string& why) {
   return {Errc::invalid, "error gathering device information while adding custom device \"" + path + "\": " + why};
@@ -30,7 +30,7 @@ void add_below(const std::string& path, std::vector<Device>& into) {
   const auto options = fs::directory_options::skip_permission_denied;
   for (fs::recursive_directory_iterator at{path, options, error}, end; !error && at != end; at.increment(error)) {
     const std::string name = at->path();
-    if (std::find(kOwn.begin(), kOwn.end(), name) != kOwn.end() || at->is_symlink(ignored))
+    if (std::find(kOwnDevices.begin(), kOwnDevices.end(), name) != kOwnDevices.end() || at->is_symlink(ignored))
       at.disable_recursion_pending();
     else if (auto device = device_at(name))
       into.push_back(std::move(*device));

@@ -54,7 +54,7 @@ struct HealthChecks::Check {
 namespace {
 
 constexpr std::size_t kOutputMax = 4096;  // as Docker
-constexpr int kLookMs = 20;
+constexpr int kHealthPollMs = 20;
 constexpr int kLooksMax = 500;                  // ten seconds for crun to get going
 constexpr int kKilledLooksMax = 25;             // a check in a paused container ends only with the pause
 constexpr const char* kFilePrefix = "health-";  // of a check's files in crun's folder
@@ -144,7 +144,7 @@ void HealthChecks::run_out(const CheckPtr& check, int looks_left) {
     signal_process(check->crun, SIGKILL);
     return;
   }
-  watcher_.after(kLookMs, [this, check, looks_left] { run_out(check, looks_left - 1); });
+  watcher_.after(kHealthPollMs, [this, check, looks_left] { run_out(check, looks_left - 1); });
 }
 
 void HealthChecks::ended(const CheckPtr& check, const Done& done) {
@@ -197,7 +197,7 @@ void HealthChecks::close() {
     for (const auto& [pid, check] : running_) {
       if (looks > (check->kill() ? kKilledLooksMax : kLooksMax)) signal_process(check->crun, SIGKILL);
     }
-    none_left_.wait_until(mutex_, std::chrono::steady_clock::now() + std::chrono::milliseconds{kLookMs});
+    none_left_.wait_until(mutex_, std::chrono::steady_clock::now() + std::chrono::milliseconds{kHealthPollMs});
   }
 }
 

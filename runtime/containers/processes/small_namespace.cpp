@@ -101,15 +101,15 @@ Result<void> keep_only_cgroups_v1() {
   return {};
 }
 
-using Inode = std::pair<dev_t, ino_t>;
+using InodeId = std::pair<dev_t, ino_t>;
 
-Inode inode_of(const std::string& path) {
+InodeId inode_of(const std::string& path) {
   struct stat info = {};
   ::stat(path.c_str(), &info);
   return {info.st_dev, info.st_ino};
 }
 
-std::vector<Inode> inodes_of(const std::vector<std::string>& paths) {
+std::vector<InodeId> inodes_of(const std::vector<std::string>& paths) {
   return paths | std::views::transform(inode_of) | std::ranges::to<std::vector>();
 }
 

@@ -21,7 +21,7 @@ namespace {
 
 constexpr std::chrono::seconds kRouteMetricsWait{1};
 
-struct CountedService {
+struct MeteredService {
   ServicePtr state;
   ServiceCounts counts;
 };
@@ -36,7 +36,7 @@ void add_consensus_metrics(Gateway& gateway, Term term, GaugeFamilies& out) {
           std::ranges::count_if(managers, [](const ManagerSeen& one) { return one.reachable && one.trouble.empty(); }));
 }
 
-void add_service_metrics(const CountedService& service, GaugeFamilies& out) {
+void add_service_metrics(const MeteredService& service, GaugeFamilies& out) {
   const Service& state = *service.state;
   const std::string name = metric_label("service", state.spec().name());
   out.add("skein_service_running_tasks", "Its tasks that run", name, service.counts.running);
@@ -54,8 +54,8 @@ void add_service_metrics(const CountedService& service, GaugeFamilies& out) {
           update.started_at_ns() / kSecondNs);
 }
 
-void add_route_metrics(Gateway& gateway, const std::vector<CountedService>& services, GaugeFamilies& out) {
-  const auto is_routed = [](const CountedService& each) { return route::has_routes(each.state->spec()); };
+void add_route_metrics(Gateway& gateway, const std::vector<MeteredService>& services, GaugeFamilies& out) {
+  const auto is_routed = [](const MeteredService& each) { return route::has_routes(each.state->spec()); };
   if (std::ranges::none_of(services, is_routed)) return;
   const Result<RouteStatus> status = query_route_status(gateway, kRouteMetricsWait);
   if (!status) return;
@@ -63,7 +63,7 @@ void add_route_metrics(Gateway& gateway, const std::vector<CountedService>& serv
     out.add("skein_entry_node_serving", "Whether the entry node serves the routes",
             metric_label("node", entry.hostname()) + "," + metric_label("node_id", entry.node_id()),
             entry.state() == EntryStatus::SERVING || entry.state() == EntryStatus::BEHIND ? 1 : 0);
-  for (const CountedService& service : services) {
+  for (const MeteredService& service : services) {
     for (const RouteSpec& spec : route::routes_of(service.state->spec())) {
       const auto problem =
           std::ranges::find(status->problems(), route::key_of(service.state->id(), spec), &RouteProblem::key);
@@ -95,7 +95,7 @@ void add_problem_metrics(const ClusterStatus& status, GaugeFamilies& out) {
 }  // namespace
 
 std::string cluster_metrics_text(Gateway& gateway) {
-  std::vector<CountedService> services;
+  std::vector<MeteredService> services;
   Term term;
   gateway.read([&](const View& view) {
     term = view.term();
@@ -104,7 +104,7 @@ std::string cluster_metrics_text(Gateway& gateway) {
   });
   GaugeFamilies out;
   add_consensus_metrics(gateway, term, out);
-  for (const CountedService& each : services) add_service_metrics(each, out);
+  for (const MeteredService& each : services) add_service_metrics(each, out);
   add_route_metrics(gateway, services, out);
   add_problem_metrics(read_status(gateway), out);
   return out.text();

@@ -11,14 +11,14 @@
 namespace skein {
 namespace {
 
-constexpr std::chrono::seconds kPatience{20};
+constexpr std::chrono::seconds kEnrollPatience{20};
 constexpr std::chrono::seconds kMajorityPatience{7};  // a manager waits 4 s for an election
 
 struct Manager {
   const std::string& addr;
   const char* name;
   std::shared_ptr<grpc::ChannelCredentials> tls;
-  std::chrono::seconds patience = kPatience;
+  std::chrono::seconds patience = kEnrollPatience;
   bool must_be_other = false;  // than this process
 };
 

@@ -19,7 +19,7 @@
 namespace skein {
 namespace {
 
-using Answer = ManagerPath::Answer;
+using PathAnswer = ManagerPath::Answer;
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
@@ -40,7 +40,7 @@ HostAddresses resolve(ManagerPath& path) {
   const int error = ::getaddrinfo(path.host.c_str(), path.port.c_str(), &wanted, &found);
   HostAddresses addresses{error == 0 ? found : nullptr};
   if (error != 0) {
-    path.answer = Answer::unknown_name;
+    path.answer = PathAnswer::unknown_name;
     path.detail = ::gai_strerror(error);
     return addresses;
   }
@@ -66,9 +66,9 @@ int connect_to(const addrinfo& to) {
   return error;
 }
 
-Answer meaning_of(int error) {
-  if (error == ECONNREFUSED) return Answer::refused;
-  return error == ETIMEDOUT ? Answer::silent : Answer::unreachable;
+PathAnswer meaning_of(int error) {
+  if (error == ECONNREFUSED) return PathAnswer::refused;
+  return error == ETIMEDOUT ? PathAnswer::silent : PathAnswer::unreachable;
 }
 
 std::optional<std::chrono::nanoseconds> ahead(const grpc::ClientContext& context, WallTime asked, WallTime answered) {
@@ -93,12 +93,12 @@ void greet(const std::string& addr, const Clock& clock, ManagerPath& path) {
   const WallTime answered = clock.now();
   path.detail = status.error_message();
   if (status.ok() || !status.error_details().empty()) {  // details: its refusal
-    path.answer = Answer::manager;
+    path.answer = PathAnswer::manager;
     path.clock_ahead = ahead(context, asked, answered);
   } else if (status.error_code() == grpc::StatusCode::UNIMPLEMENTED) {
-    path.answer = Answer::docker_swarm;
+    path.answer = PathAnswer::docker_swarm;
   } else {
-    path.answer = steady_clock::now() - began > kStalls ? Answer::stalled : Answer::other;
+    path.answer = steady_clock::now() - began > kStalls ? PathAnswer::stalled : PathAnswer::other;
   }
 }
 
@@ -115,7 +115,7 @@ ManagerPath look_at_manager(const std::string& addr, const Clock& clock) {
   } else {
     greet(addr, clock, path);
   }
-  if (path.answer == Answer::silent || path.answer == Answer::stalled) path.packets = try_packets(path.address);
+  if (path.answer == PathAnswer::silent || path.answer == PathAnswer::stalled) path.packets = try_packets(path.address);
   return path;
 }
 

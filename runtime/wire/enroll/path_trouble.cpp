@@ -8,7 +8,7 @@
 namespace skein {
 namespace {
 
-using Answer = ManagerPath::Answer;
+using PathAnswer = ManagerPath::Answer;
 using std::chrono::nanoseconds;
 using std::chrono::seconds;
 
@@ -54,27 +54,27 @@ std::optional<PathTrouble> clocks(const ManagerPath& path) {
 
 PathTrouble no_answer(const ManagerPath& path) {
   switch (path.answer) {
-    case Answer::unknown_name:
+    case PathAnswer::unknown_name:
       return {fmt::format("the name \"{}\" does not resolve ({})", path.host, path.detail),
               fmt::format("use the manager's address, or add the name here: echo ADDRESS {} >>/etc/hosts", path.host)};
-    case Answer::unreachable:
+    case PathAnswer::unreachable:
       return {fmt::format("{} is unreachable ({}): the machine is down, a firewall rejects packets, or a route is "
                           "missing",
                           path.address, path.detail),
               "see which way packets take: ip route get " + path.address};
-    case Answer::refused:
+    case PathAnswer::refused:
       return {fmt::format("nothing listens on port {} of {}: no manager runs there", path.port, path.address),
               kShowAddress};
-    case Answer::stalled:
+    case PathAnswer::stalled:
       return stalled(path);
-    case Answer::docker_swarm:
+    case PathAnswer::docker_swarm:
       return {fmt::format("{} is a manager of a Docker Swarm, which Skein cannot join", path.address),
               "take over its services instead: skein migrate --from unix:///var/run/docker.sock"};
-    case Answer::other:
+    case PathAnswer::other:
       return {fmt::format("what listens on port {} of {} is not a manager of Skein", path.port, path.address),
               kShowAddress};
-    case Answer::manager:
-    case Answer::silent:
+    case PathAnswer::manager:
+    case PathAnswer::silent:
       break;
   }
   return silent(path);
@@ -83,7 +83,7 @@ PathTrouble no_answer(const ManagerPath& path) {
 }  // namespace
 
 std::vector<PathTrouble> troubles_of(const ManagerPath& path) {
-  if (path.answer != Answer::manager) return {no_answer(path)};
+  if (path.answer != PathAnswer::manager) return {no_answer(path)};
   const std::optional<PathTrouble> apart = clocks(path);
   return apart ? std::vector<PathTrouble>{*apart} : std::vector<PathTrouble>{};
 }

@@ -11,7 +11,7 @@
 namespace skein {
 namespace {
 
-constexpr std::size_t kPartBytes = 256 * 1024;
+constexpr std::size_t kImagePartBytes = 256 * 1024;
 
 class RefusedImage final : public grpc::ServerWriteReactor<wire::ImagePart> {
  public:
@@ -40,7 +40,7 @@ class ImageStream final : public grpc::ServerWriteReactor<wire::ImagePart> {
     next_.set_image_id(*id);
     const auto take = [this](std::string_view bytes) {
       next_.mutable_archive()->append(bytes);
-      return next_.archive().size() < kPartBytes || send();
+      return next_.archive().size() < kImagePartBytes || send();
     };
     Result<void> saved =
         caught([&] { return transfer_.images->send(transfer_.reference, transfer_.layers_there, take); });

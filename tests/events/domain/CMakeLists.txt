@@ -1,1 +1,1 @@
-skein_test(events_domain_test DEPS skein_domain)
+skein_test(events_domain_test DEPS skein_events)

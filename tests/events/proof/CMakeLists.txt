@@ -1,1 +1,1 @@
-skein_test(events_proof_test DEPS skein_proof)
+skein_test(events_proof_test DEPS skein_events)

@@ -1,1 +1,1 @@
-skein_test(store_test DEPS skein_store skein_test_support TIMEOUT 300)
+skein_test(store_test DEPS skein_events skein_test_support TIMEOUT 300)

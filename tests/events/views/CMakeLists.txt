@@ -1,1 +1,1 @@
-skein_test(views_test DEPS skein_views skein_test_support TIMEOUT 300)
+skein_test(views_test DEPS skein_events skein_test_support TIMEOUT 300)

@@ -1,1 +1,1 @@
-skein_test(runtime_access_test DEPS skein_access skein_event_stream skein_api_fakes skein_test_support)
+skein_test(runtime_access_test DEPS skein_node skein_api skein_api_fakes skein_test_support)

@@ -1,1 +1,1 @@
-skein_test(runtime_acme_test DEPS skein_acme skein_test_support)
+skein_test(runtime_acme_test DEPS skein_entry skein_test_support)

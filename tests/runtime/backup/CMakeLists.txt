@@ -1,1 +1,1 @@
-skein_test(runtime_backup_test DEPS skein_volumes skein_test_support)
+skein_test(runtime_backup_test DEPS skein_wire skein_test_support)

@@ -1,1 +1,1 @@
-skein_test(build_test DEPS skein_build)
+skein_test(build_test DEPS skein_containers)

@@ -1,1 +1,1 @@
-skein_test(runtime_catalog_test DEPS skein_catalog)
+skein_test(runtime_catalog_test DEPS skein_entry)

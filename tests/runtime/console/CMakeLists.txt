@@ -1,1 +1,1 @@
-skein_test(runtime_console_test DEPS skein_console skein_control skein_api_fakes)
+skein_test(runtime_console_test DEPS skein_node skein_wire skein_api_fakes)

@@ -1,2 +1,2 @@
-skein_test_library(skein_control_fixture DEPS skein_cli skein_control skein_api_fakes)
+skein_test_library(skein_control_fixture DEPS skein_cli skein_wire skein_api_fakes)
 skein_test(runtime_control_test BESIDE_LIBRARY DEPS skein_control_fixture skein_test_support TIMEOUT 300)

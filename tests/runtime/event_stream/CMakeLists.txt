@@ -1,1 +1,1 @@
-skein_test(runtime_event_stream_test DEPS skein_event_stream skein_api_fakes skein_test_support TIMEOUT 300)
+skein_test(runtime_event_stream_test DEPS skein_api skein_api_fakes skein_test_support TIMEOUT 300)

@@ -1,1 +1,1 @@
-skein_test(runtime_http_test DEPS skein_http)
+skein_test(runtime_http_test DEPS skein_query)

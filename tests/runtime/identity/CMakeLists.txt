@@ -1,1 +1,1 @@
-skein_test(runtime_identity_test DEPS skein_identity)
+skein_test(runtime_identity_test DEPS skein_system)

@@ -1,1 +1,1 @@
-skein_test(images_test ROOT DEPS skein_images skein_containers crypt TIMEOUT 180)
+skein_test(images_test ROOT DEPS skein_system skein_containers crypt TIMEOUT 180)

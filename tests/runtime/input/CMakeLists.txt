@@ -1,1 +1,1 @@
-skein_test(input_test DEPS skein_input)
+skein_test(input_test DEPS skein_system)

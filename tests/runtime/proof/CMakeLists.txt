@@ -1,1 +1,1 @@
-skein_test(runtime_proof_test DEPS skein_log_proof skein_test_support)
+skein_test(runtime_proof_test DEPS skein_wire skein_test_support)

@@ -1,1 +1,1 @@
-skein_test(sim_erasure_test DEPS skein_sim_managers skein_control skein_log_proof TIMEOUT 300)
+skein_test(sim_erasure_test DEPS skein_sim_managers skein_wire TIMEOUT 300)

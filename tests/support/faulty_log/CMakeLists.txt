@@ -1,1 +1,1 @@
-skein_library(skein_faulty_log DEPS skein_store)
+skein_test_library(skein_faulty_log DEPS skein_events)

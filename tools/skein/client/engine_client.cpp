@@ -149,7 +149,7 @@ Errc errc_of(long status) {
 }
 
 // The daemon's {"message": ...} as a refusal.
-Refusal refusal_of(long status, const std::string& body, Detail detail = Detail::none) {
+Refusal engine_refusal(long status, const std::string& body, Detail detail = Detail::none) {
   const Json json = ordered_json_or_null(body);
   const bool told = json.is_object() && json.contains("message") && json["message"].is_string();
   return {errc_of(status), told ? json["message"].get<std::string>() : "status " + std::to_string(status), detail};
@@ -216,7 +216,7 @@ Result<void> EngineClient::perform(const Call& call, const Take& take, const std
   if (code != CURLE_OK) return Refusal{Errc::unavailable, ::curl_easy_strerror(code)};
   long status = 0;
   ::curl_easy_getinfo(curl.get(), CURLINFO_RESPONSE_CODE, &status);
-  if (status >= 400) return refusal_of(status, exchange.error_body, exchange.detail);
+  if (status >= 400) return engine_refusal(status, exchange.error_body, exchange.detail);
   look(curl.get());
   return {};
 }
@@ -276,7 +276,7 @@ Result<UniqueFd> EngineClient::upgrade(const std::string& path, const Json& body
   }
   const std::string rest = head.substr(head.find("\r\n\r\n") + 4);
   const long status = std::strtol(head.c_str() + std::string_view{"HTTP/1.1 "}.size(), nullptr, 10);
-  if (status != 101) return refusal_of(status, rest);
+  if (status != 101) return engine_refusal(status, rest);
   early = rest;
   return fd;
 }

@@ -23,7 +23,7 @@
 namespace skein::cli {
 namespace {
 
-struct CreateFlags {
+struct FileCreateFlags {
   std::string name, file;
   std::vector<std::string> labels;
   std::string template_driver;
@@ -73,7 +73,7 @@ Result<std::string> read_content(Session& session, const std::string& path) {
   return std::move(*data);
 }
 
-Command command_of(const CreateFlags& flags, std::string data, bool secret) {
+Command command_of(const FileCreateFlags& flags, std::string data, bool secret) {
   FileSpec spec;
   spec.set_name(flags.name);
   spec.set_templating(flags.template_driver);
@@ -89,7 +89,7 @@ Command command_of(const CreateFlags& flags, std::string data, bool secret) {
   return command;
 }
 
-int create(Session& session, const CreateFlags& flags, bool secret) {
+int create(Session& session, const FileCreateFlags& flags, bool secret) {
   auto data = read_content(session, flags.file);
   if (!data) return session.complain(data.refusal().text);
   const auto outcome = session.client->submit(command_of(flags, std::move(*data), secret));
@@ -117,7 +117,7 @@ Command replacement_of(const File& file, const std::string& data, bool secret) {
   return command;
 }
 
-int replace_content(Session& session, const CreateFlags& flags, bool secret) {
+int replace_content(Session& session, const FileCreateFlags& flags, bool secret) {
   const auto data = read_content(session, flags.file);
   if (!data) return session.complain(data.refusal().text);
   control::Question question;
@@ -149,7 +149,7 @@ int replace_content(Session& session, const CreateFlags& flags, bool secret) {
 void add_replace(CLI::App& parent, Session& session, bool secret) {
   CLI::App* command = parent.add_subcommand(
       "update", "Make a file, or standard input with -, the new version of a " + parent.get_name());
-  const auto flags = std::make_shared<CreateFlags>();
+  const auto flags = std::make_shared<FileCreateFlags>();
   command->add_option("name", flags->name)->required();
   command->add_option("file", flags->file)->required();
   command->callback(
@@ -168,7 +168,7 @@ Command removal_of(const File& file, bool secret) {
 void add_create(CLI::App& parent, Session& session, bool secret) {
   CLI::App* command =
       parent.add_subcommand("create", "Create a " + parent.get_name() + " from a file, or from standard input with -");
-  const auto flags = std::make_shared<CreateFlags>();
+  const auto flags = std::make_shared<FileCreateFlags>();
   command->add_option("-l,--label", flags->labels, "Labels")->allow_extra_args(false);
   command->add_option("--template-driver", flags->template_driver, "Template driver");
   command->add_option("name", flags->name)->required();

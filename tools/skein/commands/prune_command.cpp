@@ -31,7 +31,7 @@ struct PruneFlags {
 };
 
 // "deleted: sha256:..." of an image, else the name alone.
-std::string name_of(const Json& gone) {
+std::string pruned_name(const Json& gone) {
   if (!gone.is_object() || gone.empty()) return go_text(gone);
   return lower(gone.items().begin().key()) + ": " + go_text(gone.front());
 }
@@ -58,7 +58,7 @@ Result<std::int64_t> prune(Session& session, const Prunable& what, const PruneFl
   const Json gone = answer->value(what.deleted, Json::array());
   if (gone.empty()) return answer->value("SpaceReclaimed", std::int64_t{0});
   session.console.out << "Deleted " << what.heading << ":\n";
-  for (const Json& each : gone) session.console.out << name_of(each) << '\n';
+  for (const Json& each : gone) session.console.out << pruned_name(each) << '\n';
   session.console.out << '\n';
   return answer->value("SpaceReclaimed", std::int64_t{0});
 }

@@ -228,7 +228,7 @@ int run_attached(Session& session, const RunFlags& flags, const std::string& id)
   return code;
 }
 
-int run(Session& session, const RunFlags& flags, const Names& words) {
+int run_container_command(Session& session, const RunFlags& flags, const Names& words) {
   if (flags.tty && flags.in && ::isatty(STDIN_FILENO) == 0) return session.complain("the input device is not a TTY");
   const auto id = make(session, flags, words);
   if (!id) return not_begun(session, id.refusal());
@@ -263,7 +263,7 @@ void add_run_commands(CLI::App& parent, Session& session) {
   const auto flags = std::make_shared<RunFlags>();
   CLI::App* command = parent.add_subcommand("run", "Create and run a new container from an image, on this node alone");
   command->add_flag("-d,--detach", flags->detach, "Run container in background and print container ID");
-  add_making(command, session, flags, run);
+  add_making(command, session, flags, run_container_command);
   const auto made = std::make_shared<RunFlags>();
   made->detach = made->only_creates = true;
   add_making(parent.add_subcommand("create", "Create a new container"), session, made, create);

@@ -74,7 +74,7 @@ int print_root(Session& session) {
   return kDone;
 }
 
-int run(Session& session, const CaFlags& flags) {
+int run_swarm_ca(Session& session, const CaFlags& flags) {
   if (!flags.rotate) {
     if (!flags.cert_file.empty() || !flags.key_file.empty() || !flags.spec->empty())
       return session.complain(
@@ -111,7 +111,7 @@ void add_swarm_ca_command(CLI::App& swarm, Session& session) {
   command->add_flag("-d,--detach", flags->detach, "Exit immediately instead of waiting for the root rotation");
   command->add_flag("-q,--quiet", flags->quiet, "Suppress progress output");
   flags->spec = ClusterFlags::for_ca(*command);
-  command->callback([=, &session] { session.action = [=, &session] { return run(session, *flags); }; });
+  command->callback([=, &session] { session.action = [=, &session] { return run_swarm_ca(session, *flags); }; });
 }
 
 }  // namespace skein::cli

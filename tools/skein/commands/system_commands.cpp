@@ -54,7 +54,7 @@ void add_shown(CLI::App& parent, Session& session, const char* name, const char*
   command->callback([=, &session] { session.action = [=, &session] { return run(session, *format); }; });
 }
 
-std::string event_text(const Json& event) {
+std::string engine_event_text(const Json& event) {
   std::string attributes;
   const Json actor = event.value("Actor", Json::object());
   std::map<std::string, std::string> sorted;
@@ -89,7 +89,7 @@ int events(Session& session, const EventFlags& flags) {
   const auto done = session.engine().lines({.path = *path}, [&](const Json& event) {
     const auto text = flags.format.empty() ? Result<std::string>{""} : form->run(event);
     if (!text) return code = session.complain(text.refusal().text), false;
-    session.console.out << (flags.format.empty() ? Printable{event_text(event)} : Printable::as_it_is(*text))
+    session.console.out << (flags.format.empty() ? Printable{engine_event_text(event)} : Printable::as_it_is(*text))
                         << std::endl;
     return true;
   });

@@ -42,7 +42,7 @@ constexpr std::array<Forbidden, 8> kForbidden{
      {"mem_limit", kUseLimits},
      {"memswap_limit", kUseLimits}}};
 
-const YamlValue& part(const YamlValue& from, const std::string& key) {
+const YamlValue& yaml_part(const YamlValue& from, const std::string& key) {
   static const YamlValue kNone = YamlValue::object();
   return from.is_object() && from.contains(key) && from[key].is_object() ? from[key] : kNone;
 }
@@ -97,11 +97,11 @@ class Loader {
 
   Result<void> check_keys(const YamlValue& document) {
     std::set<std::string> forbidden;
-    for (const auto& [name, service] : part(document, "services").items()) {
+    for (const auto& [name, service] : yaml_part(document, "services").items()) {
       if (!service.is_object()) continue;  // the check against the schema reports it
       for (const std::string_view key : kUnsupported)
         if (service.contains(key)) unsupported_.emplace(key);
-      for (const YamlValue& network : part(service, "networks"))
+      for (const YamlValue& network : yaml_part(service, "networks"))
         for (const char* key : {"ipv4_address", "ipv6_address"})
           if (network.contains(key)) unsupported_.emplace(key);
       for (const Forbidden& each : kForbidden)
@@ -127,7 +127,7 @@ class Loader {
                                      {"secrets", file_fields(), &Loader::finish_file},
                                      {"configs", file_fields(), &Loader::finish_file}}};
     for (const Part& each : parts)
-      for (const auto& [name, value] : part(document, each.name).items()) {
+      for (const auto& [name, value] : yaml_part(document, each.name).items()) {
         const std::string path = std::string{each.name} + "." + name;
         auto normal = normal_.read(each.fields, value, path);
         if (!normal) return normal;
@@ -169,7 +169,7 @@ class Loader {
       for (const std::string& line : with_values(*lines, source_.environment))
         put(line.substr(0, line.find('=')), line.substr(line.find('=') + 1));
     }
-    for (const auto& [name, value] : part(service, "environment").items()) put(name, value);
+    for (const auto& [name, value] : yaml_part(service, "environment").items()) put(name, value);
     if (!all.empty()) service["environment"] = std::move(all);
     return {};
   }

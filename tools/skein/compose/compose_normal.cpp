@@ -62,7 +62,7 @@ YamlValue texts_of(const YamlValue& from) {
   return out;
 }
 
-Result<YamlValue> words_of(const YamlValue& from) {
+Result<YamlValue> normal_words(const YamlValue& from) {
   if (from.is_array()) return texts_of(from);
   const auto words = split_words(text_of(from));
   if (!words) return words.refusal();
@@ -79,7 +79,7 @@ Result<YamlValue> duration_of(const YamlValue& from) {
   return YamlValue(go_duration(*time));
 }
 
-Result<YamlValue> size_of(const YamlValue& from) {
+Result<YamlValue> normal_size(const YamlValue& from) {
   const auto bytes = parse_size(text_of(from));
   if (!bytes) return bytes.refusal();
   return YamlValue(*bytes == 0 ? "" : std::to_string(*bytes));
@@ -149,9 +149,9 @@ Result<YamlValue> Normaliser::read_field(const Field& field, const YamlValue& fr
     case given_duration:
       return named(duration_of(from));
     case words:
-      return named(words_of(from));
+      return named(normal_words(from));
     case size:
-      return named(size_of(from));
+      return named(normal_size(from));
     case texts:
       return texts_of(from);
     case check:

@@ -25,7 +25,7 @@ constexpr std::size_t kDepthMax = 500;
 constexpr std::size_t kAliasedMax = 400'000;  // the most values that aliases may add
 constexpr std::string_view kTag = "tag:yaml.org,2002:";
 
-Refusal invalid(std::size_t line, const std::string& what) {
+Refusal invalid_line(std::size_t line, const std::string& what) {
   return {Errc::invalid, fmt::format("yaml: line {}: {}", line, what)};
 }
 
@@ -112,8 +112,8 @@ class Reader {
 
   Result<YamlValue> read(const YAML::Node& node, std::size_t depth = 0) {
     if (depth > kDepthMax)
-      return invalid(line_of(node),
-                     fmt::format("values are nested more than {} deep, or an alias contains itself", kDepthMax));
+      return invalid_line(line_of(node),
+                          fmt::format("values are nested more than {} deep, or an alias contains itself", kDepthMax));
     if (left_ == 0)
       return Refusal{Errc::invalid,
                      fmt::format("yaml: document contains excessive aliasing: its aliases stand for more "
@@ -131,8 +131,8 @@ class Reader {
   // Error messages and JSON can only contain valid text.
   static Result<YamlValue> binary(const YAML::Node& node) {
     const auto bytes = from_base64(node.Scalar());
-    if (!bytes) return invalid(line_of(node), "!!binary value contains invalid base64 data");
-    if (!is_utf8(*bytes)) return invalid(line_of(node), "a !!binary value must be text in UTF-8");
+    if (!bytes) return invalid_line(line_of(node), "!!binary value contains invalid base64 data");
+    if (!is_utf8(*bytes)) return invalid_line(line_of(node), "a !!binary value must be text in UTF-8");
     return YamlValue(*bytes);
   }
 
@@ -157,10 +157,10 @@ class Reader {
       }
       const YamlValue name = key.IsScalar() ? scalar(key) : YamlValue(nullptr);
       if (!name.is_string())
-        return invalid(line_of(key), "a key must be text; write it in quotes: \"" +
-                                         (key.IsScalar() ? key.Scalar() : std::string{"..."}) + "\"");
+        return invalid_line(line_of(key), "a key must be text; write it in quotes: \"" +
+                                              (key.IsScalar() ? key.Scalar() : std::string{"..."}) + "\"");
       if (out.contains(name.get<std::string>()))
-        return invalid(line_of(key), fmt::format("mapping key \"{}\" already defined", name.get<std::string>()));
+        return invalid_line(line_of(key), fmt::format("mapping key \"{}\" already defined", name.get<std::string>()));
       auto read_value = read(value, depth + 1);
       if (!read_value) return read_value;
       out[name.get<std::string>()] = *std::move(read_value);
@@ -174,12 +174,13 @@ class Reader {
   Result<void> merge(const YAML::Node& from, std::size_t depth, YamlValue& into) {
     if (from.IsSequence()) {
       for (const YAML::Node& each : from) {
-        if (!each.IsMap()) return invalid(line_of(each), "map merge requires map or sequence of maps as the value");
+        if (!each.IsMap())
+          return invalid_line(line_of(each), "map merge requires map or sequence of maps as the value");
         if (auto done = merge(each, depth, into); !done) return done;
       }
       return {};
     }
-    if (!from.IsMap()) return invalid(line_of(from), "map merge requires map or sequence of maps as the value");
+    if (!from.IsMap()) return invalid_line(line_of(from), "map merge requires map or sequence of maps as the value");
     const auto values = read(from, depth + 1);
     if (!values) return values.refusal();
     for (const auto& [key, value] : values->items())
@@ -218,7 +219,7 @@ Result<void> check_controls(std::string_view text) {
     const auto byte = static_cast<unsigned char>(c);
     if (c == '\n') ++line;
     if ((byte < 0x20 && c != '\n' && c != '\t' && c != '\r') || byte == 0x7F)
-      return invalid(line, "control characters are not allowed");
+      return invalid_line(line, "control characters are not allowed");
   }
   return {};
 }
@@ -289,8 +290,8 @@ Result<YamlValue> parse_yaml(std::string_view bytes) {
   } catch (const YAML::Exception& error) {
     const auto line = static_cast<std::size_t>(error.mark.line) + 1;
     if (error.msg == YAML::ErrorMsg::BAD_FILE)  // yaml-cpp's text for its own limit of nesting
-      return invalid(line, fmt::format("values are nested about {} deep, which is the limit", kDepthMax));
-    return invalid(line, error.msg + hint_for(text, line));
+      return invalid_line(line, fmt::format("values are nested about {} deep, which is the limit", kDepthMax));
+    return invalid_line(line, error.msg + hint_for(text, line));
   }
 }
 

@@ -33,7 +33,7 @@ Ended shell_command(const char* command) {
   Result<Ended> ended = run(Subprocess{{"/bin/sh", "-c", script, "sh", bundled_programs_folder()}});
   return ended ? *std::move(ended) : Ended{.code = 127, .out = {}, .err = {}};
 }
-std::string output_of(const char* command) { return shell_command(command).out; }
+std::string program_output(const char* command) { return shell_command(command).out; }
 bool works(const char* command) { return shell_command(command).code == 0; }
 
 double flush_ms(const UniqueFd& file) {
@@ -137,11 +137,11 @@ MachineFacts read_machine(const std::string& data_root) {
       "unshare --net ip xfrm state add src 127.0.0.1 dst 127.0.0.1 proto esp spi 256 mode transport aead "
       "'rfc4106(gcm(aes))' 0x0102030405060708090a0b0c0d0e0f1011121314 128 2>/dev/null");
   facts.missing_controllers = missing_controllers(
-      output_of("cat /sys/fs/cgroup/cgroup.controllers 2>/dev/null; awk '$4 == 1 {print $1}' /proc/cgroups"));
-  facts.firewalls = other_firewalls(output_of("nft -j list chains 2>/dev/null"));
+      program_output("cat /sys/fs/cgroup/cgroup.controllers 2>/dev/null; awk '$4 == 1 {print $1}' /proc/cgroups"));
+  facts.firewalls = other_firewalls(program_output("nft -j list chains 2>/dev/null"));
   facts.firewalls.has_user_rules =
       works("iptables -w 5 -S DOCKER-USER 2>/dev/null | grep ^-A | grep -qv -e '-j RETURN$' -e '-j SKEIN-FORWARD$'");
-  facts.taken_ports = taken_ports(output_of("ss -Hlntup 2>/dev/null"));
+  facts.taken_ports = taken_ports(program_output("ss -Hlntup 2>/dev/null"));
   facts.clock_is_synchronised = clock_is_synchronised();
   facts.disk = read_disk(data_root);
   facts.inotify_instances = number_in("/proc/sys/fs/inotify/max_user_instances");

@@ -13,7 +13,7 @@ namespace {
 using TemplateArguments = go_template::Arguments;
 
 // docker's {{.Label "key"}} over what a list shows as "a=b,c=d".
-std::optional<Json> label_of(const Json& data, const std::string& field, const TemplateArguments& arguments) {
+std::optional<Json> label_method(const Json& data, const std::string& field, const TemplateArguments& arguments) {
   if (field != "Label" || arguments.empty()) return std::nullopt;
   const std::string key = go_text(arguments.front());
   const std::string all = data.contains("Labels") ? go_text(data["Labels"]) + "," : ",";
@@ -55,7 +55,7 @@ const go_template::Dialect& format_dialect() {
        {"title", [](const TemplateArguments& a) { return Json(capitalised(go_text(a.at(0)))); }},
        {"truncate",
         [](const TemplateArguments& a) { return Json(go_text(a.at(0)).substr(0, a.at(1).get<std::size_t>())); }}},
-      label_of};
+      label_method};
   return dialect;
 }
 

@@ -15,7 +15,7 @@
 namespace skein::cli {
 namespace {
 
-constexpr std::uint32_t kSilenceSeconds = 30;
+constexpr std::uint32_t kSinkSilenceSeconds = 30;
 constexpr long kLokiBlocks = 260;  // the default of its block_ingestion_status_code: nothing was stored
 constexpr std::array kReceivers{std::pair{"loki+", Receiver::loki},
                                 std::pair{"elasticsearch+", Receiver::elasticsearch},
@@ -137,7 +137,7 @@ class HttpSink final : public EventSink {
   }
 
   const HttpTarget target_;
-  images::HttpFetch fetch_{kSilenceSeconds};
+  images::HttpFetch fetch_{kSinkSilenceSeconds};
 };
 
 }  // namespace

@@ -1,1 +1,1 @@
-skein_test(runtime_volume_moves_test ROOT DEPS skein_volumes skein_loopback skein_test_support skein_plan)
+skein_test(runtime_volume_moves_test ROOT DEPS skein_wire skein_loopback skein_test_support skein_plan)

@@ -42,16 +42,16 @@ bool is_answered(const VxlanTarget& target) {
   return ::poll(&entry, 1, kAnswerWithinMs) > 0;
 }
 
-bool run(const char* command) { return std::system(command) == 0; }  // NOLINT(cert-env33-c): fixed commands
+bool run_ip(const char* command) { return std::system(command) == 0; }  // NOLINT(cert-env33-c): fixed commands
 
 // In a thread of its own, which stays in that namespace. What it starts is there, too.
 void try_from(const std::string& netns, const VxlanTarget& target, bool& lost) {
   const UniqueFd space{::open(netns.c_str(), O_RDONLY | O_CLOEXEC)};
   if (!space || ::setns(space.get(), CLONE_NEWNET) != 0) return;
-  if (!run("ip addr replace 192.0.0.8/32 dev lo")) return;
+  if (!run_ip("ip addr replace 192.0.0.8/32 dev lo")) return;
   lost = true;
   for (int i = 0; i < kTries && lost; ++i) lost = !is_answered(target);
-  run("ip addr del 192.0.0.8/32 dev lo");
+  run_ip("ip addr del 192.0.0.8/32 dev lo");
 }
 
 }  // namespace

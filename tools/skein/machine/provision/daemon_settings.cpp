@@ -24,7 +24,7 @@ constexpr std::array<std::pair<std::string_view, const char*>, 12> kPluralKeys{
      {"node-generic-resource", "node-generic-resources"},
      {"authorization-plugin", "authorization-plugins"}}};
 
-std::string key_of(const std::string& flag) {
+std::string setting_key(const std::string& flag) {
   const auto found = std::ranges::find(kPluralKeys, flag, &std::pair<std::string_view, const char*>::first);
   return found == kPluralKeys.end() ? flag : found->second;
 }
@@ -32,7 +32,7 @@ std::string key_of(const std::string& flag) {
 void add_option(Json& settings, const std::string& typed) {  // "log-opt=max-size=10m"; "debug"
   const std::size_t equals = std::min(typed.find('='), typed.size());
   const std::string value = equals == typed.size() ? "true" : typed.substr(equals + 1);
-  Json& held = settings[key_of(typed.substr(0, equals))];
+  Json& held = settings[setting_key(typed.substr(0, equals))];
   if (held.is_null()) held = Json::array();
   if (!held.is_array()) held = Json::array({held});
   held.push_back(value);
@@ -56,8 +56,8 @@ void put_texts(Json& settings, const char* key, const std::vector<std::string>& 
 
 }  // namespace
 
-HostFacts parse_facts(const std::string& text) {
-  HostFacts facts;
+HostSurvey parse_facts(const std::string& text) {
+  HostSurvey facts;
   std::size_t at = 0;
   while (at < text.size()) {
     const std::size_t end = std::min(text.find('\n', at), text.size());
@@ -77,7 +77,7 @@ HostFacts parse_facts(const std::string& text) {
   return facts;
 }
 
-Json daemon_settings(const MachineRecord& record, const std::string& url, const HostFacts& before) {
+Json daemon_settings(const MachineRecord& record, const std::string& url, const HostSurvey& before) {
   Json out = before.settings;
   const Json engine = record.json()["HostOptions"]["EngineOptions"];
   const std::string port = url.substr(url.rfind(':') + 1);
@@ -94,7 +94,7 @@ Json daemon_settings(const MachineRecord& record, const std::string& url, const 
   put_texts(out, "insecure-registries", MachineRecord::texts(engine, "InsecureRegistry"));
   if (const std::string storage = engine.value("StorageDriver", ""); !storage.empty()) out["storage-driver"] = storage;
   const auto options = MachineRecord::texts(engine, "ArbitraryFlags");
-  for (const std::string& typed : options) out.erase(key_of(typed.substr(0, typed.find('='))));
+  for (const std::string& typed : options) out.erase(setting_key(typed.substr(0, typed.find('='))));
   for (const std::string& typed : options) add_option(out, typed);
   return out;
 }

@@ -7,7 +7,7 @@
 namespace skein::cli {
 
 // What provisioning has found on a host.
-struct HostFacts {
+struct HostSurvey {
   std::string machine;             // "x86_64"
   std::string system;              // ID and VERSION_ID of /etc/os-release: "debian 12"
   std::string installed_by;        // "package", "archive", or ""
@@ -18,10 +18,10 @@ struct HostFacts {
   Json settings = Json::object();  // of skeind.json
 };
 // From the output of `facts` in host_setup.sh.
-HostFacts parse_facts(const std::string& text);
+HostSurvey parse_facts(const std::string& text);
 
 // `before`, with all that the record and `url` (tcp://ADDRESS:PORT) say.
-Json daemon_settings(const MachineRecord& record, const std::string& url, const HostFacts& before);
+Json daemon_settings(const MachineRecord& record, const std::string& url, const HostSurvey& before);
 // Lines NAME='value', as a shell and systemd read them. invalid: a variable that cannot be written so.
 Result<std::string> daemon_environment(const MachineRecord& record);
 

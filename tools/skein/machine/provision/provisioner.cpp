@@ -88,7 +88,7 @@ Result<void> Provisioner::wait_for_ssh() {
   });
 }
 
-Result<HostFacts> Provisioner::read_facts() {
+Result<HostSurvey> Provisioner::read_facts() {
   if (!facts_) {
     const auto told = call({"facts"}, std::chrono::seconds{20});
     if (!told) return told.refusal();
@@ -133,7 +133,7 @@ Result<void> Provisioner::install() {
   return named.empty() ? install_own(*facts) : install_package(named);
 }
 
-Result<void> Provisioner::install_own(const HostFacts& facts) {
+Result<void> Provisioner::install_own(const HostSurvey& facts) {
   utsname here{};
   if (::uname(&here) == 0 && facts.machine != here.machine)
     return Refusal{Errc::unimplemented, "the host is " + facts.machine + ", but the programs here are for " +

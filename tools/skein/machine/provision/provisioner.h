@@ -34,7 +34,7 @@ class Provisioner {
   Result<void> name_host();  // as a step, if it is needed
   Result<void> install();
   Result<bool> run_installer(const std::string& url);     // -> whether Skein is there now
-  Result<void> install_own(const HostFacts& facts);       // the Skein that runs here
+  Result<void> install_own(const HostSurvey& facts);      // the Skein that runs here
   Result<void> install_package(const std::string& path);  // a Debian package or the archive
   Result<void> install_programs(const std::string& folder);
   Result<void> configure_host();  // as a step
@@ -46,7 +46,7 @@ class Provisioner {
   Result<void> ping_with(ClientTls files);
   Result<void> admit_guest_to_engine(const std::string& folder);
   Result<void> admit_guest_to_ssh(const std::string& folder);
-  Result<HostFacts> read_facts();
+  Result<HostSurvey> read_facts();
   Result<SshClient> ssh();
   // Calls a function of host_setup.sh.
   Result<std::string> call(const std::vector<std::string>& words,
@@ -59,7 +59,7 @@ class Provisioner {
   const Driver& driver_;
   const MachineCerts& certs_;
   bool forced_ = false;
-  std::optional<HostFacts> facts_;  // once asked for
+  std::optional<HostSurvey> facts_;  // once asked for
 };
 
 }  // namespace skein::cli

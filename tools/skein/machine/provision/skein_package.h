@@ -13,7 +13,7 @@ namespace skein::cli {
 inline constexpr std::string_view kArchiveSuffix = ".tar.gz";
 
 std::string folder_of_this_program();
-// In the form of HostFacts::system. A Debian package that is built or installed here fits this system.
+// In the form of HostSurvey::system. A Debian package that is built or installed here fits this system.
 std::string system_of_this_computer();
 
 // "": there is none, so the programs themselves are to be copied. `cache`: a folder, which need not exist.

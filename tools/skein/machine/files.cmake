@@ -1,7 +1,7 @@
-# `skein machine`. Files that it sends to other machines are text within the program.
-set(host_setup_file ${CMAKE_CURRENT_SOURCE_DIR}/provision/host_setup.sh)
-set(local_host_file ${CMAKE_CURRENT_SOURCE_DIR}/local/local_host.sh)
-set(pack_installed_file ${CMAKE_CURRENT_SOURCE_DIR}/provision/pack_installed.sh)
+# The files that `skein machine` sends to other machines, as text within the program.
+set(host_setup_file ${CMAKE_CURRENT_LIST_DIR}/provision/host_setup.sh)
+set(local_host_file ${CMAKE_CURRENT_LIST_DIR}/local/local_host.sh)
+set(pack_installed_file ${CMAKE_CURRENT_LIST_DIR}/provision/pack_installed.sh)
 set(daemon_unit_file ${PROJECT_SOURCE_DIR}/tools/package/skein/skeind.service)
 set(daemon_socket_file ${PROJECT_SOURCE_DIR}/tools/package/skein/skeind.socket)
 set(install_deps_file ${PROJECT_SOURCE_DIR}/tools/install-deps)
@@ -15,7 +15,5 @@ if(install_deps MATCHES "\nrun_${debian_release}=\"([^\"]*)\"")
   string(APPEND runtime_packages " ${CMAKE_MATCH_1}")
 endif()
 string(REGEX REPLACE "[ \n]+" " " runtime_packages "${runtime_packages}")
-configure_file(provision/machine_files.cpp.in machine_files.cpp @ONLY)
-
-skein_library(skein_machine DEPS skein_cli_base skein_identity)
-target_sources(skein_machine PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/machine_files.cpp)
+configure_file(${CMAKE_CURRENT_LIST_DIR}/provision/machine_files.cpp.in machine_files.cpp @ONLY)
+skein_small_sources(skein_cli ${CMAKE_CURRENT_BINARY_DIR}/machine_files.cpp)

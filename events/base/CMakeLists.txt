@@ -1,1 +1,0 @@
-skein_library(skein_base DEPS fmt::fmt)

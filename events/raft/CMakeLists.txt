@@ -1,1 +1,0 @@
-skein_library(skein_raft DEPS skein_base skein_proto skein_store fmt::fmt)

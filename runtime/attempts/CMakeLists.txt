@@ -1,1 +1,0 @@
-skein_library(skein_attempts DEPS skein_system spdlog::spdlog fmt::fmt)

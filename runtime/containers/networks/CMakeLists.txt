@@ -1,1 +1,0 @@
-skein_library(skein_node_networks DEPS skein_containers skein_netmesh skein_actors)

@@ -1,1 +1,0 @@
-skein_library(skein_standalone DEPS skein_containers skein_node_networks skein_actors)

@@ -1,1 +1,0 @@
-skein_library(skein_event_stream DEPS skein_history skein_api skein_http skein_views)

@@ -1,1 +1,0 @@
-skein_library(skein_history DEPS skein_api skein_plan skein_views)

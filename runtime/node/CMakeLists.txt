@@ -1,2 +1,0 @@
-skein_library(skein_node DEPS skein_access skein_api skein_control skein_event_stream skein_catalog skein_console
-  skein_entry skein_swarm skein_standalone)

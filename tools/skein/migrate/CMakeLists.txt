@@ -1,2 +1,0 @@
-# `skein migrate`.
-skein_library(skein_migrate DEPS skein_cli_base skein_cli_rehearsal)
