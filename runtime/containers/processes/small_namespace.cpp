@@ -103,14 +103,14 @@ Result<void> keep_only_cgroups_v1() {
 
 using InodeId = std::pair<dev_t, ino_t>;
 
-InodeId inode_of(const std::string& path) {
+InodeId inode_id_of(const std::string& path) {
   struct stat info = {};
   ::stat(path.c_str(), &info);
   return {info.st_dev, info.st_ino};
 }
 
 std::vector<InodeId> inodes_of(const std::vector<std::string>& paths) {
-  return paths | std::views::transform(inode_of) | std::ranges::to<std::vector>();
+  return paths | std::views::transform(inode_id_of) | std::ranges::to<std::vector>();
 }
 
 // A script may need any file of the node. The libraries of another program are tried by running it.
@@ -151,7 +151,7 @@ Result<ProcessSetup> SmallNamespace::copy_with(const std::vector<std::string>& p
     if (::unshare(CLONE_NEWNS) != 0) return false;
     for (const auto& [path, clone] : *clones)
       if (!attach_clone(clone, path, MS_PRIVATE)) return false;
-    const bool is_same = std::ranges::equal(paths, expected, {}, inode_of);
+    const bool is_same = std::ranges::equal(paths, expected, {}, inode_id_of);
     errno = EXDEV;
     return is_same;
   }};
