@@ -82,7 +82,7 @@ Set max_concurrent(Spec& spec, const Text& text) {
   return {};
 }
 
-Set words(const Text& text, google::protobuf::RepeatedPtrField<std::string>& into) {
+Set set_words(const Text& text, google::protobuf::RepeatedPtrField<std::string>& into) {
   auto split = split_words(text);
   if (!split) return split.refusal();
   into.Assign(split->begin(), split->end());
@@ -209,7 +209,7 @@ constexpr std::array kCommon{
     SpecFlag{"-w,--workdir", "Working directory inside the container",
              [](Spec& s, const Text& t) { return container(s).set_dir(t), Set{}; }},
     SpecFlag{"--entrypoint", "Overwrite the default ENTRYPOINT of the image",
-             [](Spec& s, const Text& t) { return words(t, *container(s).mutable_command()); }},
+             [](Spec& s, const Text& t) { return set_words(t, *container(s).mutable_command()); }},
     SpecFlag{"-t,--tty", "Allocate a pseudo-TTY",
              [](Spec& s, const Text& t) { return container(s).set_tty(t == "true"), Set{}; }, kFlag},
     SpecFlag{"--read-only", "Mount the container's root filesystem as read only",
@@ -298,7 +298,7 @@ constexpr std::array kUpdateOnly{
                return Set{};
              }},
     SpecFlag{"--args", "Service command args",
-             [](Spec& s, const Text& t) { return words(t, *container(s).mutable_args()); }},
+             [](Spec& s, const Text& t) { return set_words(t, *container(s).mutable_args()); }},
     SpecFlag{"--force", "Force update even if no changes require it",
              [](Spec& s, const Text& t) {
                if (t == "true") s.mutable_task()->set_force_update(s.task().force_update() + 1);

@@ -6,6 +6,8 @@
 #include <cstdarg>
 #include <type_traits>
 
+#include "events/base/check.h"
+
 namespace {
 
 void* find_in_libcurl(const char* name) {
