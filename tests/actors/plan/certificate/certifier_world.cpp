@@ -156,6 +156,7 @@ void CertifierWorld::change_leader() {
   };
   certifier_ = std::make_unique<Certifier>(Certifier::Parts{crypto, read, rng_, is_restored});
   if (view.cluster()) certifier_->follow({Aggregate::cluster, "cluster", false, view.cluster()});
+  certifier_->follow({Aggregate::route_authority, "cluster", false, view.route_authority()});
   for (const Aggregate kind : {Aggregate::service, Aggregate::secret, Aggregate::certificate})
     for (const Object& object : view.objects(kind)) certifier_->follow({kind, object.id(), false, object.state()});
 }
