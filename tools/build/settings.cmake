@@ -65,9 +65,9 @@ add_compile_definitions(SKEIN_VERSION="${PROJECT_VERSION}")
 set(SKEIN_BATCH_SIZE 80 CACHE STRING "the most sources that are compiled at once; 1 compiles each alone")
 set(SKEIN_EDITED "" CACHE STRING "sources that are compiled alone, as paths from the root; tools/build/build sets it")
 
-# The compiler takes up to 2.5 GiB for a batch, so a machine with many cores and little memory runs fewer at a time.
+# The compiler takes 2 to 3.5 GiB for a batch, so a machine with many cores and little memory runs fewer at a time.
 cmake_host_system_information(RESULT memory_mib QUERY TOTAL_PHYSICAL_MEMORY)
-math(EXPR compilers "(${memory_mib} + 1280) / 2560")
+math(EXPR compilers "(${memory_mib} + 1024) / 3072")
 if(compilers LESS 1)
   set(compilers 1)
 endif()
