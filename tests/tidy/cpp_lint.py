@@ -46,7 +46,7 @@ LOCKS_ONLY = "--checks=-*,%s*,bugprone-macro-repeated-side-effects" % LOCK_FINDI
 # The last one ends a run early if its files cannot be read together.
 WARNINGS = ["-Wno-everything", "-Wthread-safety", "-Wreserved-identifier", "-Wfatal-errors"]
 INCLUDE = re.compile(r'#include "(.+\.cpp)"')
-TARGET = re.compile(r"CMakeFiles/([^/]+)\.dir/")
+TARGET = re.compile(r" -o \S*?CMakeFiles/([^/]+)\.dir/")
 FINDING = re.compile(r"^(\S+?):(\d+):\d+: (?:warning|error): (.*)$", re.MULTILINE)
 WITH_VALUE = ("-isystem", "-include")
 NEEDED = ("-D", "-I", "-std=")
