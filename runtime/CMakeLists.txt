@@ -1,5 +1,6 @@
-# Few libraries, because each batch of sources costs seconds before its first line. A program gets whole batches, so
-# what the client does not need is in the last two. tests/tidy/rules_layout.py says which folder may use which.
+# There are few libraries, because each batch of sources compiles the same headers again. The linker takes whole
+# batches, so skein_entry and skein_node hold the code that the client does not need.
+# tests/tidy/rules_layout.py says which folder may use which.
 add_subdirectory(containers/processes/stub)
 skein_library(skein_system FOLDERS attempts identity images input plugins system template
               DEPS skein_event_loop skein_events skein::archive skein::curl skein::isal skein::zlib re2 OpenSSL::SSL

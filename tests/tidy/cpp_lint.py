@@ -7,8 +7,8 @@ Without FILE it looks at all that older_sources.txt does not name: those are old
 list whose file is gone is a failure, so the list only gets shorter. Clang's thread-safety analysis also covers the
 older files, if they include runtime/system/mutex.h directly or through other headers.
 
---recent leaves out what has not changed: neither since the last commit, nor in the day before that commit, nor since
-the branch left its upstream.
+--recent reads only changed files: those that are not committed or not pushed, and those of the commits in the 24
+hours before the last one.
 
 Many files are read at once, because most of the time goes into the headers that they share. The checks leave out system
 headers (own_declarations.cpp). Findings are kept (kept_findings.py).
