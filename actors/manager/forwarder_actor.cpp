@@ -102,7 +102,7 @@ void set_out(ForwarderSelf self, std::uint64_t id, PendingCommand& command) {
 
 void take(ForwarderSelf self, const Submit& submit) {
   const PeersPtr now = self->state.args.table->now();
-  if (!now->blocked.empty()) {
+  if (!now->blocked.empty() && !is_status_query(*submit.command)) {
     if (submit.reply) submit.reply(refused(submit.command->id(), blocked(*now)));
     return;
   }

@@ -15,7 +15,7 @@
 // A command that certainly was not taken is refused (unavailable, kNoLeader) when there is no hope for a leader, or
 // after kNotTakenTime; one that may have been taken ends as "outcome unknown, command ID" after kUnknownTime. While too
 // few managers can write the log, new commands are refused at once with the reason (exhausted), and those under way end
-// after kBlockedTime.
+// after kBlockedTime. Status queries write nothing, so they still reach the leader.
 #pragma once
 #include <chrono>
 #include <memory>

@@ -40,6 +40,12 @@ class BlockedWritesTest : public testing::Test {
     EXPECT_LE(waited, 4s);
     EXPECT_THAT((*first)->text(), HasSubstr("no space left"));
     EXPECT_TRUE(swarm.read(healthy, [](const View&) {})) << "reads need no room";
+    Command status;
+    status.mutable_read_problems();
+    for (TestHost* const at : {&full, &healthy}) {
+      status.set_id("status-at-" + at->id());
+      EXPECT_EQ(swarm.done(*at, status).text(), "") << "nor does the status";
+    }
   }
 
   void expect_recovery(TestHost& full, TestHost& healthy) {
