@@ -164,8 +164,11 @@ class BackupPlanner::Pass {
     if (every == 0) return;
     auto begun = backup::begin(in_.cluster, last);
     if (!begun) return;
+    // A new leader of a cluster that has just changed lets it settle: an upgrade restarts nodes, and turns backups on.
+    const std::int64_t settled_ns =
+        std::min(in_.cluster.updated_at_ns(), run_.ended_at_ns) + std::min(every, kRetryRunNs);
     const std::int64_t due_ns = last.failure().empty() || run_.has_only_omissions
-                                    ? std::min(last.begun_at_ns(), run_.ended_at_ns) + every
+                                    ? std::max(std::min(last.begun_at_ns(), run_.ended_at_ns) + every, settled_ns)
                                     : std::min(last.ended_at_ns(), run_.ended_at_ns) + std::min(every, kRetryRunNs);
     // This run fails, and so reports the loss without waiting for the schedule.
     const bool has_lost_secret = last.failure().empty() && !in_.secret && in_.secret.refusal().code == Errc::not_found;

@@ -200,6 +200,18 @@ TEST_F(BackupPlannerTest, ANewLeaderContinuesAtEachStep) {
   }
 }
 
+TEST_F(BackupPlannerTest, AnOverdueRunWaitsOnlyIfBothTheLeaderAndTheSettingsAreNew) {
+  after(0);
+  now_ += 7200 * kSecondNs;
+  planner_ = BackupPlanner{};
+  cluster_.set_updated_at_ns(now_);
+  EXPECT_EQ(after(0), "");
+  cluster_.set_updated_at_ns(now_ + 900 * kSecondNs);
+  EXPECT_EQ(after(900), "BEGIN CLUSTER ");
+  planner_ = BackupPlanner{};
+  EXPECT_EQ(after(7200), "BEGIN CLUSTER ");
+}
+
 TEST_F(BackupPlannerTest, AClockThatIsSetBackDelaysOnePeriod) {
   after(0);
   EXPECT_EQ(after(-500'000), "");
