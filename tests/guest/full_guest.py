@@ -32,7 +32,7 @@ exec switch_root /new /bin/sh -c %s
 """
 
 MAIN = """export TMPDIR=/scratch PYTHONDONTWRITEBYTECODE=1 %(environment)s
-mkdir -p /dev/pts /dev/shm /lib/modules; ln -s /proc/self/fd /dev/fd
+mkdir -p /dev/pts /dev/shm /lib/modules; ln -s /proc/self/fd /dev/fd; ln -s fd/0 /dev/stdin
 mount -t devpts pts /dev/pts; mount -t tmpfs shm /dev/shm; mount -t cgroup2 -o nsdelegate cgroup2 /sys/fs/cgroup
 mount -t securityfs security /sys/kernel/security; mount --bind %(modules)s /lib/modules; mount --make-rshared /
 ulimit -n 524288

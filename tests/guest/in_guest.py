@@ -106,9 +106,10 @@ def make_guest(folder, program, arguments, tools=(), modules=MODULES, prelude=""
             add(root, path)
         add(root, shutil.which(tool), "/bin/" + tool)
     add(root, shutil.which("busybox"), "/bin/busybox")
+    folders = sorted({os.path.dirname(path) for path in libraries(program)})  # it names some relative to itself
     words = {"environment": " ".join("%s=%s" % (name, shlex.quote(value)) for name, value in environment.items()),
              "prelude": prelude,
-             "command": " ".join(["/program"] + [shlex.quote(argument) for argument in arguments])}
+             "command": shlex.join(["env", "LD_LIBRARY_PATH=" + ":".join(folders), "/program", *arguments])}
     with open(os.path.join(root, "init"), "w", encoding="utf-8") as init:
         init.write(INIT % words)
     os.chmod(os.path.join(root, "init"), 0o755)

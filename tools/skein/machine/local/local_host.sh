@@ -255,12 +255,14 @@ mount_system() {
   mount -t tmpfs -o mode=755 tmpfs $root/run
   mount -t tmpfs tmpfs $root/tmp
   mount -t tmpfs -o mode=755 tmpfs $root/dev
-  for name in null zero full random urandom tty fuse kmsg; do
+  mkdir $root/dev/net
+  for name in null zero full random urandom tty fuse kmsg net/tun; do
     [ -e /dev/$name ] || continue
     touch $root/dev/$name
     mount --bind /dev/$name $root/dev/$name
   done
   ln -s /proc/self/fd $root/dev/fd
+  for name in stdin:0 stdout:1 stderr:2; do ln -s "fd/${name#*:}" "$root/dev/${name%:*}"; done
   mkdir $root/dev/pts $root/dev/shm $root/run/programs
   mount -t devpts -o newinstance,ptmxmode=0666,gid=5 devpts $root/dev/pts
   ln -s pts/ptmx $root/dev/ptmx
