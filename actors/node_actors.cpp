@@ -5,10 +5,12 @@
 #include <future>
 
 #include "actors/agent/mesh_actor.h"
+#include "actors/agent/tunnel_actor.h"
 #include "actors/agent/volumes_actor.h"
 #include "actors/engine/container_actor.h"
 #include "actors/engine/engine_actor.h"
 #include "actors/node_actors_shared.h"
+#include "actors/plan/network/swarm_networks.h"
 
 namespace skein {
 namespace {
@@ -61,11 +63,19 @@ void NodeActors::start_mesh(MeshParts parts) {
   args.standalone = std::move(parts.of_standalone);
   args.node_id = std::move(parts.node_id);
   args.is_in_swarm = false;
+  if (parts.tunnel != nullptr) {
+    on_own_thread([&] { shared_->tunnel = spawn_tunnel(shared_->system, *parts.tunnel); });
+    args.on_nodes = [tunnel = shared_->tunnel](const std::string& node_id, const auto& state) {
+      caf::anon_send(tunnel, TunnelNetworks{node_id, state});
+    };
+    if (args.node_id.empty()) args.on_nodes({}, std::make_shared<const SwarmNetworks>());  // it may have been left
+  }
   on_own_thread([&] { shared_->mesh = spawn_mesh(shared_->system, std::move(args)); });
 }
 
 void NodeActors::stop_mesh() {
   if (shared_->mesh) end_and_wait(shared_->mesh);
+  if (shared_->tunnel) end_and_wait(shared_->tunnel);
 }
 
 Result<SandboxSeen> NodeActors::attach(const WantedSandbox& sandbox) {

@@ -1,7 +1,7 @@
 // NodeActors: the actor system of a daemon, with the actors that live as long as it does, in a swarm or not: the engine
-// with its containers, and the mesh. NodeSystem adds the actors of a swarm to it.
+// with its containers, the mesh and the tunnel. NodeSystem adds the actors of a swarm to it.
 //
-// The mesh actor alone changes the kernel's networking. Threads: any but an actor's.
+// The last two alone change the kernel's networking. Threads: any but an actor's.
 #pragma once
 #include <functional>
 #include <memory>
@@ -14,6 +14,7 @@
 namespace skein {
 
 class Clock;
+class TunnelPort;
 class VolumeStore;
 
 class NodeActors {
@@ -22,7 +23,8 @@ class NodeActors {
     NetworkPlane* plane = nullptr;                                  // lives until stop_mesh() has returned
     std::vector<WantedSandbox> of_standalone = {}, of_tasks = {};   // of the containers that have processes
     std::function<std::vector<AttachedContainer>()> attached = {};  // standalone ones on networks of the swarm
-    std::string node_id = {};  // in the swarm whose networks the plane has stored; a locked manager keeps those
+    std::string node_id = {};      // in the swarm whose networks the plane has stored; a locked manager keeps those
+    TunnelPort* tunnel = nullptr;  // like `plane`; null: this node has none
   };
 
   NodeActors();

@@ -7,6 +7,7 @@
 
 #include "actors/base/caf_system.h"
 #include "actors/base/node_messages.h"
+#include "actors/base/tunnel_messages.h"
 #include "actors/engine/engine_client.h"
 #include "actors/node_actors.h"
 
@@ -46,6 +47,7 @@ class NodeActors::Shared {
   EngineActor engine;
   std::unique_ptr<EngineClient> client;
   MeshActor mesh;                                            // set once, by start_mesh()
+  TunnelActor tunnel;                                        // likewise; may be null
   std::function<std::vector<AttachedContainer>()> attached;  // likewise
 
  private:

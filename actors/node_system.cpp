@@ -115,6 +115,7 @@ void NodeSystem::Impl::start() {
                                      AgentSession{agent_}, NetworkFollower{mesh_}, world, parts_.logs,
                                      [this](const wire::AttachAnswer& answer) { attached_.answered(answer); },
                                      parts_.catalog, parts_.access, parts_.ignored_managers, volumes_, parts_.entry});
+  if (shared_->tunnel) caf::anon_send(shared_->tunnel, ReportPathsTo{caf::actor_cast<OwnPathsTaker>(session_)});
   follow_containers();
   follow_accesses();
   shared_->set_swarm(weak_from_this());
@@ -230,6 +231,7 @@ void NodeSystem::Impl::stop() {
   parts_.executor->on_exit([](const ContainerExit&) {});
   if (parts_.catalog != nullptr) parts_.catalog->report_to({});
   if (parts_.access != nullptr) parts_.access->report_to({});
+  if (shared_->tunnel) caf::anon_send(shared_->tunnel, ReportPathsTo{});
   caf::anon_send_exit(session_, caf::exit_reason::user_shutdown);
   caf::anon_send_exit(agent_, caf::exit_reason::user_shutdown);
   if (volumes_) caf::anon_send_exit(volumes_, caf::exit_reason::user_shutdown);

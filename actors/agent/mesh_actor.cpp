@@ -93,6 +93,10 @@ void wait_for_kernel(MeshSelf self, const MeshSync& message) {
     message.done({});
 }
 
+void tell_of_nodes(const MeshState& state, const std::shared_ptr<const SwarmNetworks>& networks) {
+  if (networks && state.args.on_nodes) state.args.on_nodes(state.args.node_id, networks);
+}
+
 // An empty state removes the networks of the swarm; a null one leaves them until the leader is heard.
 void change_swarm(MeshSelf self, const MeshSwarm& message) {
   MeshState& state = self->state;
@@ -106,6 +110,7 @@ void change_swarm(MeshSelf self, const MeshSwarm& message) {
   state.changes.clear();
   state.true_to = 0;
   if (state.args.on_state) state.args.on_state(nullptr);
+  tell_of_nodes(state, state.networks);
   want(self);
 }
 
@@ -184,6 +189,7 @@ void take_changes(MeshState& state) {
   if (!state.networks) state.networks = std::make_shared<const SwarmNetworks>();
   state.networks = std::make_shared<const SwarmNetworks>(state.networks->with(std::exchange(state.changes, {})));
   if (state.args.on_state) state.args.on_state(state.networks);
+  tell_of_nodes(state, state.networks);
 }
 
 void apply(MeshSelf self) {
@@ -202,6 +208,7 @@ void apply(MeshSelf self) {
   const bool is_lasting = seen && seen->problems == state.problems;
   tell_problems(self, seen ? seen->problems : std::vector<std::string>{seen.refusal().text});
   tell_index(self, seen);
+  if (seen && !state.networks) tell_of_nodes(state, seen->state);
   std::erase_if(state.waiting, [&](WaitingSandbox& one) { return answer(self, one, seen); });
   for (const auto& done : std::exchange(state.syncs, {})) done(seen ? Result<void>{} : seen.refusal());
   const bool all_well = state.problems.empty() && state.waiting.empty();

@@ -48,6 +48,8 @@ struct MeshArgs {
       {};                                      // told what is wanted, before it is so
   std::vector<WantedSandbox> standalone = {};  // like `found`
   bool is_in_swarm = true;                     // otherwise it changes nothing until it is asked to
+  // Like on_state, with this node's id; also told the stored state while no leader is heard.
+  std::function<void(const std::string&, const std::shared_ptr<const SwarmNetworks>&)> on_nodes = {};
 };
 
 MeshActor spawn_mesh(caf::actor_system& system, MeshArgs args);

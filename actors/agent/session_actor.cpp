@@ -13,6 +13,7 @@
 #include "actors/agent/session_state.h"
 #include "actors/base/crash_loudly.h"
 #include "actors/base/problem_messages.h"
+#include "actors/base/tunnel_messages.h"
 #include "actors/base/watch_messages.h"
 
 namespace skein {
@@ -21,7 +22,7 @@ namespace {
 constexpr int kReportsPerMessage = 1000;
 
 using Phase = SessionState::Phase;
-using WatchingSession = SessionActor::extend_with<serves<void(WatchAgain), void(OwnProblems)>>;
+using WatchingSession = SessionActor::extend_with<serves<void(WatchAgain), void(OwnProblems), void(OwnPaths)>>;
 using SessionSelf = WatchingSession::stateful_pointer<SessionState>;
 
 std::int64_t steady_ns(SessionSelf self) {
@@ -216,6 +217,11 @@ void say_own_problems(SessionSelf self) {
   put(self, [&](wire::FromAgent& message) { *message.mutable_problems() = *self->state.problems; });
 }
 
+void say_own_paths(SessionSelf self) {
+  if (self->state.phase != Phase::attending || !self->state.paths) return;
+  put(self, [&](wire::FromAgent& message) { *message.mutable_paths() = *self->state.paths; });
+}
+
 void report_routes_to(EntryProxy& entry, const FromAgentSink& leader, const WorldPtr& world) {
   entry.report_to([leader, world](RouteReport report) {
     auto message = std::make_shared<wire::FromAgent>();
@@ -258,6 +264,7 @@ void on_welcome(SessionSelf self, const wire::Welcome& welcome) {
   if (state.args.catalog != nullptr) say_containers(self, state.args.catalog->own_containers());
   if (state.args.access != nullptr) state.args.access->session_opened();
   say_own_problems(self);
+  say_own_paths(self);
   if (state.args.volumes) self->send(state.args.volumes, VolumeSessionOpened{state.to_manager});
   if (state.args.entry != nullptr) report_routes_to(*state.args.entry, state.to_manager, state.args.world);
 }
@@ -454,6 +461,10 @@ WatchingSession::behavior_type session(SessionSelf self, const SessionArgs& args
       [self](const OwnProblems& own) {
         self->state.problems = own.all;
         say_own_problems(self);
+      },
+      [self](const OwnPaths& own) {
+        self->state.paths = own.report;
+        say_own_paths(self);
       },
       [self](SessionTick tick) { on_tick(self, tick); },
       [self](WatchAgain again) {

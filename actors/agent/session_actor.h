@@ -5,6 +5,7 @@
 //                                          ignored
 //              Reports          from the agent; lost without a session, told again by the agent when one opens
 //              OwnProblems      from the node: what it finds wrong with itself
+//              OwnPaths         from the tunnel actor: its paths to other nodes
 //              HelloChanged     from the node: description, address, manager_addr
 //              EndpointChanged      from the node: the manager half on this node has begun or ended
 //              LookForLeader    from leadership on this node, which leads now: no need to wait or to ask others

@@ -52,6 +52,7 @@ struct SessionState {
   std::string last_refusal;                     // in this search
   bool unconfirmed = false;                     // Welcome.unconfirmed of the last session
   std::shared_ptr<const ProblemList> problems;  // null: this node does not look for any
+  std::shared_ptr<const PathReport> paths;      // null: it is not in the tunnel
 };
 
 }  // namespace skein

@@ -9,6 +9,7 @@
 #include "events/domain/spec/object_limits.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/spec/service_spec.h"
+#include "events/domain/tunnel.h"
 #include "events/store/log_level.h"
 
 namespace skein {
@@ -27,7 +28,6 @@ Admission::Admission(const LeaderSeed& seed)
       singletons_{seed.singletons},
       log_level_{seed.log_level},
       nodes_{std::make_shared<const NodeTable>(seed.nodes)},
-      node_count_{seed.nodes.size()},
       removed_nodes_{seed.removed_nodes.begin(), seed.removed_nodes.end()} {
   for (const NodePtr& node : seed.nodes) note_node(node);
   for (const ServicePtr& service : seed.services) follow_service({Aggregate::service, service->id(), false, service});
@@ -65,23 +65,31 @@ Result<void> Admission::check_can_manage(const NodeDescription& node) const {
                      ", which cannot read the log of this swarm; update it before it becomes a manager"};
 }
 
+Result<void> Admission::check_tunnel(const ClusterSpec& spec, const NodePtr& joining,
+                                     bool adds_encrypted_network) const {
+  if (without_tunnel_.empty() && (!joining || tunnel::why_unable(*joining).empty())) return {};
+  std::vector<NodePtr> all;
+  if (joining) all.push_back(joining);
+  nodes_->each([&all](const NodePtr& node) { all.push_back(node); });
+  const auto is_encrypted = [](const auto& each) { return network::is_encrypted(each.second->spec()); };
+  return tunnel::check_able(spec, all, adds_encrypted_network || std::ranges::any_of(networks_, is_encrypted));
+}
+
 void Admission::follow_node(const Change& change) {
-  if (!nodes_->find(change.id)) ++node_count_;
   if (!change.removed) {
     const NodePtr& node = std::get<NodePtr>(change.state);
     nodes_ = std::make_shared<const NodeTable>(nodes_->with(node));
     return note_node(node);
   }
   nodes_ = std::make_shared<const NodeTable>(nodes_->without(change.id));
-  --node_count_;
-  without_esp_.erase(change.id);
+  without_tunnel_.erase(change.id);
   attaching_.erase(change.id);
   removed_nodes_.insert(change.id);
 }
 
 void Admission::note_node(const NodePtr& node) {
-  without_esp_.erase(node->id());
-  if (node->description().lacks_esp()) without_esp_.insert(node->id());
+  without_tunnel_.erase(node->id());
+  if (!tunnel::why_unable(*node).empty()) without_tunnel_.insert(node->id());
   attaching_.erase(node->id());
   if (!node->attached().empty()) attaching_.emplace(node->id(), node);
 }

@@ -80,8 +80,8 @@ class Admission {
   network::NetworkFacts network_facts() const;
   network::NetworkUse use_of_network(const std::string& id) const;
   std::vector<std::string> services_using(Aggregate kind, const std::string& id) const;  // names
-  // The kernel of some node can encrypt overlay networks.
-  bool can_encrypt() const { return node_count_ == 0 || without_esp_.size() < node_count_; }
+  // Refused: nodes would need the tunnel, and one cannot have it. `joining` may be null.
+  Result<void> check_tunnel(const ClusterSpec& spec, const NodePtr& joining, bool adds_encrypted_network) const;
 
  private:
   Result<void> check_volume_limit(const ServiceSpec& spec) const;
@@ -108,9 +108,8 @@ class Admission {
   Singletons singletons_;
   std::uint32_t log_level_;
   std::shared_ptr<const NodeTable> nodes_;
-  std::size_t node_count_ = 0;
   std::set<std::string, std::less<>> removed_nodes_;
-  std::set<std::string> without_esp_;         // nodes that cannot encrypt overlay networks
+  std::set<std::string> without_tunnel_;      // nodes that cannot have it
   std::map<std::string, NodePtr> attaching_;  // those with containers of their own on networks of the swarm
   ById<ServicePtr> services_;
   std::uint64_t replicas_ = 0;  // of all services together

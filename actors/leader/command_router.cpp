@@ -195,6 +195,13 @@ void CommandRouter::finish_erasure(const Submit& submit) {
 void CommandRouter::submit_to_cluster(const Submit& submit) {
   const bool founding = submit.command->has_found_cluster();
   if (!founding && !admission_.cluster()) return refuse(submit, {Errc::not_found, "the swarm is not initialized yet"});
+  if (const ChangeSetting& change = submit.command->change_setting(); change.name() == settings::kTrustedLan) {
+    const Result<Decision> changed = settings::decide(*admission_.cluster(), change);
+    ClusterSpec spec = admission_.cluster()->spec();
+    if (changed && !changed->empty()) settings::evolve(spec, changed->events.front().setting_changed());
+    if (Result<void> able = changed ? admission_.check_tunnel(spec, nullptr, false) : changed.refusal(); !able)
+      return refuse(submit, able.refusal());
+  }
   const std::uint64_t shown = admission_.singletons().join({}, Cluster::kVolumesFieldNumber).revision();
   ask<Cluster>(submit, submit.command->found_cluster().cluster_id(), Aggregate::cluster,
                [kept = submit.command, shown](Cluster current, const DecideContext& context) {
@@ -302,6 +309,13 @@ void CommandRouter::join_node(const Submit& submit) {
                  "node " + id + " was removed from the swarm; run \"docker swarm leave\" on it before joining again"});
   if (Result<void> able = admission_.check_can_manage(command.description()); !able && command.role() == MANAGER)
     return refuse(submit, able.refusal());
+  if (admission_.cluster()) {
+    const auto joining = std::make_shared<Node>();
+    *joining->mutable_description() = command.description();
+    joining->mutable_status()->set_addr(command.addr());
+    if (Result<void> able = admission_.check_tunnel(admission_.cluster()->spec(), joining, false); !able)
+      return refuse(submit, able.refusal());
+  }
   if (Result<void> free = admission_.claim_name(submit.command->id(), Aggregate::node, id); !free)
     return refuse(submit, free.refusal());
   creator_.create(submit, id, [&](const DecideContext& context) { return node::decide(Node{}, command, context); });
@@ -311,10 +325,9 @@ void CommandRouter::join_node(const Submit& submit) {
 
 void CommandRouter::create_network(const Submit& submit) {
   const CreateNetwork& command = submit.command->create_network();
-  if (network::is_encrypted(command.spec()) && !admission_.can_encrypt())
-    return refuse(submit,
-                  {Errc::failed_precondition,
-                   "encrypted overlay networks need IPsec (ESP with AES-GCM), which no node's kernel supports"});
+  if (admission_.cluster() && network::is_encrypted(command.spec()))
+    if (Result<void> able = admission_.check_tunnel(admission_.cluster()->spec(), nullptr, true); !able)
+      return refuse(submit, able.refusal());
   const auto decide = [&](const Network& network, const DecideContext& context) {
     Result<Decision> decision = network::decide(network, command, admission_.network_facts(), context);
     if (decision) admission_.claims().found_network(submit.command->id(), decision->events.front().network_created());

@@ -208,6 +208,7 @@ void LeaderActors::on_node_said(NodeSaid said) {
   said.arrived_ns = args_.world->clock->now().ns;
   if (const auto& problems = term_actors_->handles().problems; problems && said.message->has_problems())
     caf::anon_send(problems, said);
+  if (said.message->has_paths()) caf::anon_send(term_actors_->handles().paths, said);
   if (const auto node = node_actors_.find(said.node_id); node != node_actors_.end())
     caf::anon_send(node->second, std::move(said));
 }

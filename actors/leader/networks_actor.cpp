@@ -17,6 +17,7 @@
 #include "events/domain/network.h"
 #include "events/domain/node.h"
 #include "events/domain/task_state.h"
+#include "events/domain/tunnel.h"
 
 namespace skein {
 namespace networks_actor {
@@ -26,10 +27,10 @@ constexpr std::chrono::minutes kLookAtKeys{10};
 
 // ---- keys of encrypted networks ------------------------------------------------------------------------------------
 
-// Asked too often it changes nothing: the decision looks at their age.
+// For IPsec, until an upgraded cluster uses the tunnel. Asked too often it changes nothing.
 void renew_keys(Self self) {
   const NetworksState& state = self->state;
-  if (!state.cluster || !state.news.any_encrypted()) return;
+  if (!state.cluster || tunnel::is_decided(state.cluster->spec()) || !state.news.any_encrypted()) return;
   self->send(state.args.aggregates, ask_cluster({cluster::rotate_network_keys,
                                                  own_origin("networks", state.args.node_id, state.cluster->revision()),
                                                  {}}));
@@ -38,6 +39,7 @@ void renew_keys(Self self) {
 void follow_cluster(Self self, const ClusterPtr& cluster) {
   NetworksState& state = self->state;
   const bool same_keys = state.cluster && state.cluster->network_keys_at_ns() == cluster->network_keys_at_ns();
+  follow_trust(self, cluster->spec());
   state.cluster = cluster;
   state.news.set_cluster(*cluster);
   if (same_keys) return;

@@ -10,11 +10,13 @@
 #include "actors/plan/network/attachments.h"
 #include "events/domain/node.h"
 #include "events/domain/task.h"
+#include "events/domain/tunnel.h"
 
 namespace skein::networks_actor {
 namespace {
 
 constexpr std::chrono::milliseconds kLookAtLeases{500};
+constexpr std::int64_t kFormerTrust_ns = 15 * kSecondNs;  // by then a silent node is down
 
 void ask_task(Self self, const Task& task, std::function<Result<Decision>(const Task&, const DecideContext&)> decide,
               const Origin& origin, Reply reply) {
@@ -50,6 +52,15 @@ void release_drained(Self self, std::uint64_t known) {
   auto& draining = self->state.draining;
   for (auto at = draining.begin(); at != draining.end() && at->first <= known; at = draining.erase(at))
     self->send(at->second.task.listener, TaskDrained{at->second.task.task_id});
+}
+
+void end_former_trust(Self self, std::uint64_t known, std::int64_t now_ns) {
+  NetworksState& state = self->state;
+  if (state.trust_index == 0 || (known < state.trust_index && now_ns < state.trust_over_ns)) return;
+  state.trust_index = 0;
+  state.trust.clear_former_lans();
+  state.news.set_trust(state.trust);
+  if (!std::exchange(state.tell_queued, true)) self->send(self, TellNodes{});
 }
 
 std::int64_t end_of_new_lease(const NetworksState& state) {
@@ -121,6 +132,22 @@ void hold_node_address(Self self, const Node& node) {
   if (state.book.fits(ingress, node.ingress_address())) hold(self, node.id(), {{ingress, node.ingress_address()}});
 }
 
+// Nodes hear of a change at different times. Until all have, they also accept what the former setting allowed.
+void follow_trust(Self self, const ClusterSpec& spec) {
+  NetworksState& state = self->state;
+  MeshTrust& trust = state.trust;
+  const std::vector<std::string> lans = tunnel::trusted_lans(spec);
+  if (state.cluster && !std::ranges::equal(lans, trust.lans())) {
+    *trust.mutable_former_lans() = trust.lans();
+    state.trust_index = state.index;
+    state.trust_over_ns = state.args.world->clock->now().ns + kFormerTrust_ns;
+  }
+  trust.mutable_lans()->Assign(lans.begin(), lans.end());
+  trust.set_is_decided(tunnel::is_decided(spec));
+  trust.set_link_mtu(tunnel::link_mtu(spec));
+  state.news.set_trust(trust);
+}
+
 void add_draining(Self self, const DrainTask& task) {
   NetworksState& state = self->state;
   const auto lease_over_ns = task.index <= state.told ? std::optional{end_of_new_lease(state)} : std::nullopt;
@@ -151,7 +178,9 @@ void look_at_leases(Self self) {
   const std::int64_t now_ns = state.args.world->clock->now().ns;
   free_addresses(self, known, now_ns);
   release_drained(self, known);
-  const bool waits = state.book.has_quarantine() || !state.draining.empty() || state.news.has_joins();
+  end_former_trust(self, known, now_ns);
+  const bool waits =
+      state.book.has_quarantine() || !state.draining.empty() || state.news.has_joins() || state.trust_index != 0;
   if (!waits || std::exchange(state.look_queued, true)) return;
   self->delayed_send(self, kLookAtLeases, LookAtLeases{});
 }

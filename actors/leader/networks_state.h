@@ -37,6 +37,9 @@ struct NetworksState {
   plan::Confirmations confirmations;
   plan::RoundPacing pacing;
   ClusterPtr cluster;
+  MeshTrust trust;
+  std::uint64_t trust_index = 0;            // of the record that changed it, while it has former networks; else 0
+  std::int64_t trust_over_ns = 0;           // those are then forgotten, whoever has not confirmed
   IndexedIdMap<NetworkListener> listeners;  // by node
   std::vector<NetworkListener> await_round;
   plan::AttachedNames attached;
@@ -61,6 +64,7 @@ void give_virtual_ips(Self self, const WantVirtualIps& request);
 void hold(Self self, const std::string& holder, const Addresses& addresses);  // as the log shows
 void address_node(Self self, const Node& node);
 void hold_node_address(Self self, const Node& node);
+void follow_trust(Self self, const ClusterSpec& spec);
 void look_at_leases(Self self);
 void add_draining(Self self, const DrainTask& task);
 void begin_drain_leases(Self self, std::uint64_t told_before);  // after a round

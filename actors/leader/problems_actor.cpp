@@ -96,17 +96,21 @@ void begin_problem_survey(ProblemsSelf self) {
     caf::anon_send(me, ProblemsSurveyed{outcome});
   };
   auto of_volumes = std::make_shared<Command>(), of_routes = std::make_shared<Command>();
+  auto of_paths = std::make_shared<Command>();
   of_volumes->mutable_read_volume_status();
   of_routes->mutable_read_route_status();
-  state.parts_missing = state.has_cluster ? 2 : 1;
+  of_paths->mutable_read_path_status()->set_only_problems(true);
+  state.parts_missing = state.has_cluster ? 3 : 2;
   if (state.has_cluster) state.args.volumes({std::move(of_volumes), {}, reply});
   state.args.routes({std::move(of_routes), {}, reply});
+  state.args.paths({std::move(of_paths), {}, reply});
 }
 
 void on_problems_surveyed(ProblemsSelf self, const Outcome& outcome) {
   std::optional<plan::ProblemSurvey>& survey = self->state.survey;
   if (survey && outcome.has_volume_status()) survey->volumes = outcome.volume_status();
   if (survey && outcome.has_route_status()) survey->routes = outcome.route_status();
+  if (survey && outcome.has_path_status()) survey->paths = outcome.path_status();
   if (--self->state.parts_missing == 0) read_problem_round(self);
 }
 

@@ -4,10 +4,10 @@
 // receives     FoldedRecords     every record
 //              NodeSaid          what a node has found in itself
 //              Submit            ReadProblems; answered after a round that begins later
-//              ProblemsSurveyed  the status of volumes or routes, in a round
+//              ProblemsSurveyed  the status of volumes, routes or paths, in a round
 //              ProblemsRead      what a round has read from the View
 //              ProposalResult, ProblemsDue (its timer)
-// sends        Propose to the log; ReadVolumeStatus and ReadRouteStatus to their actors
+// sends        Propose to the log; ReadVolumeStatus, ReadRouteStatus and ReadPathStatus to their actors
 // supervised   by leadership; ends with the term
 // restarts as  the View says: problems that are logged are not logged again
 // invariants   one round and one proposal at a time; a round reads only the services that have changed
@@ -46,7 +46,7 @@ struct ProblemsArgs {
   LeadLog log;
   std::shared_ptr<const LeaderSeed> seed;
   std::shared_ptr<const PeerTable> table;
-  std::function<void(const Submit&)> volumes, routes;  // pass a command to their actors; any thread
+  std::function<void(const Submit&)> volumes, routes, paths;  // pass a command to their actors; any thread
 };
 
 ProblemsActor spawn_problems(caf::local_actor& parent, ProblemsArgs args);

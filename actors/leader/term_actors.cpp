@@ -9,6 +9,7 @@
 #include "actors/leader/catalog_actor.h"
 #include "actors/leader/certificates_actor.h"
 #include "actors/leader/networks_actor.h"
+#include "actors/leader/paths_actor.h"
 #include "actors/leader/problems_actor.h"
 #include "actors/leader/reaper_actor.h"
 #include "actors/leader/revert_actor.h"
@@ -99,6 +100,12 @@ Started routes(const TermStart& term, TermHandles& handles) {
   return {handles.routes.address(), handles.routes, sender_to(handles.routes)};
 }
 
+Started paths(const TermStart& term, TermHandles& handles) {
+  const PathsActor actor = spawn_paths(term.parent, term.node_id, AggregateRouter{term.leadership}, term.seed);
+  handles.paths = actor;
+  return {actor.address(), actor, sender_to(actor)};
+}
+
 Started problems(const TermStart& term, TermHandles& handles) {
   if (!term.world->logs_problems)
     return {.take = [read = term.seed->read, world = term.world](const Submit& submit) {
@@ -106,8 +113,9 @@ Started problems(const TermStart& term, TermHandles& handles) {
         submit.reply(problems_of_view(view, *submit.command, now));
       });
     }};
-  const ProblemsActor actor = spawn_problems(term.parent, {term.node_id, term.world, term.log, term.seed, term.table,
-                                                           sender_to(handles.scheduler), sender_to(handles.routes)});
+  const ProblemsActor actor =
+      spawn_problems(term.parent, {term.node_id, term.world, term.log, term.seed, term.table,
+                                   sender_to(handles.scheduler), sender_to(handles.routes), sender_to(handles.paths)});
   handles.problems = actor;
   return {actor.address(), actor, sender_to(actor)};
 }
@@ -129,6 +137,7 @@ const std::vector<Row>& rows() {
       {revert, changes<cluster>, {Command::kBeginRevert, Command::kCancelRevert}},
       {catalog, changes<cluster, node, service, task, network>},
       {routes, every_record, {Command::kReadRouteStatus}},
+      {paths, changes<cluster, node, network>, {Command::kReadPathStatus}},
       {problems, every_record, {Command::kReadProblems}},
   };
   return kRows;

@@ -45,6 +45,7 @@ struct TermHandles {
   WatchActor watch;
   CatalogActor catalog;
   RoutesActor routes;
+  serves<void(NodeSaid), void(Submit)> paths;
   serves<void(NodeSaid)> problems;  // null: this leader logs none
 };
 

@@ -67,6 +67,7 @@ struct NetworkSeen {
   std::vector<SandboxSeen> sandboxes;  // sorted by task id
   std::vector<std::string> problems;   // what could not be made true, naming object and reason; retried next time
   std::uint64_t index = 0;             // of the log: nothing leads to what has ended or stops since up to here
+  std::shared_ptr<const SwarmNetworks> state{};  // that was applied: the wanted one, or else the stored one
 };
 
 // The local bridge, for `network inspect docker_gwbridge`.

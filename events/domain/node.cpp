@@ -9,6 +9,7 @@
 #include "events/domain/sequence.h"
 #include "events/domain/spec/object_limits.h"
 #include "events/domain/stamp.h"
+#include "events/domain/tunnel.h"
 
 namespace skein::node {
 namespace {
@@ -33,12 +34,13 @@ Result<void> validate(const NodeSpec& spec) {
 }
 
 // A mistyped value could close the ports of all other nodes. The value that the node already has stays valid.
-Result<void> check_entry_label(const NodeSpec& before, const NodeSpec& spec) {
+Result<void> check_switch_labels(const NodeSpec& before, const NodeSpec& spec) {
   const std::set<std::string> words{"true", "yes", "on", "1", "false", "no", "off", "0"};
   for (const Label& label : spec.labels()) {
-    if (label.key() != route::kEntryLabel || words.contains(lower_case(label.value()))) continue;
+    const bool is_switch = label.key() == route::kEntryLabel || label.key() == tunnel::kRelayLabel;
+    if (!is_switch || words.contains(lower_case(label.value()))) continue;
     if (std::ranges::none_of(before.labels(), [&](const Label& had) { return same(had, label); }))
-      return Refusal{Errc::invalid, "the label skein.entry must be true or false"};
+      return Refusal{Errc::invalid, "the label " + label.key() + " must be true or false"};
   }
   return {};
 }
@@ -132,7 +134,7 @@ Result<Decision> decide(const Node& state, const ReadmitNode& command, const Dec
 Result<Decision> decide(const Node& state, const UpdateNode& command, const NodeFacts& facts, const DecideContext&) {
   if (auto valid = validate(command.spec()); !valid) return valid.refusal();
   if (state.revision() == 0) return not_found(state, command.node_id());
-  if (auto valid = check_entry_label(state.spec(), command.spec()); !valid) return valid.refusal();
+  if (auto valid = check_switch_labels(state.spec(), command.spec()); !valid) return valid.refusal();
   if (state.spec().role() == MANAGER && command.spec().role() == WORKER)
     if (auto allowed = check_demotion(facts); !allowed) return allowed.refusal();
   if (auto in_sequence = check_sequence(command.expected_revision(), state.user_revision(), state.revision());
@@ -243,6 +245,10 @@ void evolve(Node& state, const Event& event, const RecordHead& head) {
       break;
     case Event::kNodeAddressed:
       state.set_ingress_address(event.node_addressed().ingress_address());
+      break;
+    case Event::kNodeTunnelSet:
+      state.clear_tunnel();
+      if (event.node_tunnel_set().has_tunnel()) *state.mutable_tunnel() = event.node_tunnel_set().tunnel();
       break;
     case Event::kNodeContainerAttached:
       fold(state, event.node_container_attached().container());

@@ -8,6 +8,7 @@
 #include "events/base/ascii.h"
 #include "events/base/duration.h"
 #include "events/base/sizes.h"
+#include "events/base/text.h"
 #include "events/domain/spec/route_labels.h"
 
 namespace skein::settings {
@@ -15,6 +16,7 @@ namespace {
 
 constexpr std::size_t kFolderBytesMax = 1024;
 constexpr std::size_t kNameBytesMax = 64;
+constexpr int kMtuMin = 800, kMtuMax = 9216;
 constexpr std::int64_t kDurationNsMax = std::int64_t{100} * 366 * 86'400 * 1'000'000'000;  // can be added to a time
 
 constexpr std::array kSettings{
@@ -40,6 +42,8 @@ constexpr std::array kSettings{
     Setting{kLogArchive, Kind::folder, "", "records are written to this folder before they are dropped", ""},
     Setting{kLogKeepAge, Kind::duration, "", "records that are older are dropped", ""},
     Setting{kLogKeepSize, Kind::size, "", "the oldest records are dropped while the log is larger", ""},
+    Setting{kNetworkMtu, Kind::mtu, "", "the links between nodes carry packets of this size, instead of 1500", ""},
+    Setting{kTrustedLan, Kind::addresses, "", "nodes in one of these networks talk without encryption", ""},
     Setting{kSecretsKeep, Kind::duration, "7d", "replaced and removed secrets and configs are kept for this long",
             "A revert cannot bring back a stack whose secrets or configs were removed."},
     Setting{kSecretsVersions, Kind::toggle, "on", "other content makes a new version of a secret or config",
@@ -103,6 +107,8 @@ const char* expected_text(Kind kind, std::string_view value) {
   if (kind == Kind::program && !(is_word_with(value, "-._") && value.size() <= kNameBytesMax))
     return "the name of a program in the folder of \"skeind --acme-dns-dir\", without the folder,";
   if (kind == Kind::zones && !is_word_with(value, "-., ")) return "a list of domains, such as example.com,example.org,";
+  if (const auto mtu = parse_number<int>(value).value_or(0); kind == Kind::mtu && (mtu < kMtuMin || mtu > kMtuMax))
+    return "a number from 800 to 9216";
   return nullptr;
 }
 
@@ -149,7 +155,8 @@ bool is_set(const ClusterSpec& spec, std::string_view name) { return entry_of(sp
 
 std::string_view value_of(const ClusterSpec& spec, std::string_view name) {
   const Label* entry = entry_of(spec, name);
-  return entry == nullptr ? kOff : std::string_view{entry->value()};
+  if (entry == nullptr) return name == kTrustedLan ? "0.0.0.0/0" : kOff;
+  return entry->value();
 }
 
 bool is_on(const ClusterSpec& spec, std::string_view name) { return value_of(spec, name) != kOff; }
@@ -168,6 +175,7 @@ void set_recommended(ClusterSpec& spec) {
   spec.clear_settings();
   for (const Setting& setting : kSettings)
     if (!setting.recommended.empty()) put(spec, setting.name, setting.recommended);
+  put(spec, kTrustedLan, kOff);
 }
 
 Result<Decision> decide(const Cluster& state, const ChangeSetting& command) {

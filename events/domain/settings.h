@@ -16,8 +16,8 @@
 namespace skein::settings {
 
 // What a value can be besides "off": "on", "7d", "10GiB", "/srv/archive", the name of an object, "10.0.0.0/8,::1",
-// an https URL, an email address, a file name without a folder, "example.com,example.org".
-enum class Kind : std::uint8_t { toggle, duration, size, folder, name, addresses, url, email, program, zones };
+// an https URL, an email address, a file name without a folder, "example.com,example.org", "1400".
+enum class Kind : std::uint8_t { toggle, duration, size, folder, name, addresses, url, email, program, zones, mtu };
 
 struct Setting {
   std::string_view name;
@@ -44,6 +44,8 @@ inline constexpr std::string_view kImagesKeep = "images.keep";
 inline constexpr std::string_view kLogArchive = "log.archive";
 inline constexpr std::string_view kLogKeepAge = "log.keep-age";
 inline constexpr std::string_view kLogKeepSize = "log.keep-size";
+inline constexpr std::string_view kNetworkMtu = "network.mtu";
+inline constexpr std::string_view kTrustedLan = "network.trusted-lan";  // see tunnel.h
 inline constexpr std::string_view kSecretsKeep = "secrets.keep";
 inline constexpr std::string_view kSecretsVersions = "secrets.versions";
 inline constexpr std::string_view kValuesHide = "values.hide";

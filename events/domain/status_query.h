@@ -5,7 +5,8 @@
 namespace skein {
 
 inline bool is_status_query(const Command& command) {
-  return command.has_read_problems() || command.has_read_route_status() || command.has_read_volume_status();
+  return command.has_read_problems() || command.has_read_route_status() || command.has_read_volume_status() ||
+         command.has_read_path_status();
 }
 
 }  // namespace skein

@@ -89,7 +89,7 @@ constexpr auto kClassedFields = std::to_array<ClassedFields>({
     {"RevertUnderWay", "id steps_payload volumes"},
     // nodes
     {"Node", "id ingress_address"},
-    {"NodeDescription", "hostname engine_version disk_trouble mounted_volumes", "", "engine_labels"},
+    {"NodeDescription", "hostname engine_version disk_trouble mounted_volumes tunnel_key", "", "engine_labels"},
     {"Plugin", "type name"},
     {"TlsInfo", "trust_root cert_issuer_subject cert_issuer_public_key"},
     {"NodeStatus", "message addr"},
@@ -99,6 +99,7 @@ constexpr auto kClassedFields = std::to_array<ClassedFields>({
     {"NodeJoined", "addr manager_addr"},
     {"NodeRoleChanged", "manager_addr"},
     {"NodeAddressed", "ingress_address"},
+    {"NodeTunnel", "address router"},
     {"RemovedNodes.Node", "id"},
     // services and tasks
     {"Service", "id"},
@@ -180,6 +181,10 @@ constexpr auto kClassedFields = std::to_array<ClassedFields>({
     {"VolumeCopyStatus", "node_id hostname", "error"},
     {"OldVolumeCopy", "name hostname"},
     {"EntryStatus", "node_id hostname addr", "problem"},
+    {"TunnelPath", "node_id relay_id endpoint"},
+    {"PathReport", "error"},
+    {"NodePaths", "node_id hostname"},
+    {"PathStatus", "note"},
     {"RouteProblem", "key", "problem"},
 });
 

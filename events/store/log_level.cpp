@@ -7,6 +7,7 @@
 #include "events/domain/reasons.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/spec/volume_options.h"
+#include "events/domain/tunnel.h"
 #include "events/domain/values.h"
 
 namespace skein {
@@ -31,6 +32,7 @@ std::uint32_t level_of(const Event& event) {
     return kValuesByFieldLevel;
   if (plain_backups::is_about_plain_backup(event)) return plain_backups::kLevel;
   if (!event.access_token_created().token().scopes().empty()) return access::kScopesLevel;
+  if (event.has_node_tunnel_set()) return tunnel::kLevel;
   if (event.body_case() > Event::kCertificateRemoved) return kLogLevel;  // aggregates of this release
   if (event.body_case() >= Event::kVolumeCreated) return 2;
   if (spec.task().container().has_pin() || route::has_routes(spec) || volume::names_driver(spec)) return 2;

@@ -99,6 +99,7 @@ Result<void> HostFirewall::update_default(bool is_off) {
     save({});
   }
   WantedFilter wanted{bridges_};
+  wanted.has_tunnel = has_tunnel_;
   wanted.creates_user_chain = may_create_user_chain(*listing);
   wanted.sets_drop_policy = note_.was_off && !allows_routing_ && (is_off || !has_own_chain(*listing));
   if (wanted.sets_drop_policy && !has_drop_policy(*listing)) save({true, true});
@@ -119,19 +120,21 @@ Result<void> HostFirewall::update_other(const std::string& program) {
   const bool is_used = has_drop_policy(*listing) || has_foreign_rules(*listing) || has_own_chain(*listing) ||
                        listing->find("\n-N ") != std::string::npos;
   WantedFilter wanted{bridges_};
+  wanted.has_tunnel = has_tunnel_;
   wanted.creates_user_chain = user_chain_due_.load() == kNoTime;
   wanted.accepts_bridged = note_.set_policy && listing->find("--physdev-is-bridged") != std::string::npos;
   return is_used ? edit(program, filter_edits(*listing, wanted)) : Result<void>{};
 }
 
-Transit HostFirewall::update(const std::vector<std::string>& bridges) {
+Transit HostFirewall::update(const std::vector<std::string>& bridges, bool has_tunnel) {
   const bool is_off = is_set(kIpForward, "0");
   if (is_off && !allows_routing_) save({true, note_.set_policy});
   const auto now = std::chrono::steady_clock::now();
   const auto pause = now - read_at_.load();
   const bool is_due = pause >= kLongestListingPause || (pause >= kShortestListingPause && has_changed());
-  if (is_off || bridges != bridges_ || is_due) {
+  if (is_off || bridges != bridges_ || has_tunnel != has_tunnel_ || is_due) {
     bridges_ = bridges;
+    has_tunnel_ = has_tunnel;
     read_at_ = now;
     version_ = rules_version();
     Result<void> updated = update_default(is_off);

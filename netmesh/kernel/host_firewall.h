@@ -28,7 +28,7 @@ class HostFirewall {
   HostFirewall(std::string note_path, bool allows_routing, RunProgram run);
 
   // Call it before ip_forward is switched on. It runs iptables only if something has changed, or after 25 s.
-  Transit update(const std::vector<std::string>& bridges);
+  Transit update(const std::vector<std::string>& bridges, bool has_tunnel = false);
   // Makes DOCKER-USER hold for these ports (relay_rules.h). Call it after update(), and before they are opened.
   // False: it has rules that cannot be applied, so the ports must stay closed.
   bool guard_relays(const BackendsByPort& ports);
@@ -58,6 +58,7 @@ class HostFirewall {
   const RunProgram run_;
   Note note_;
   std::vector<std::string> bridges_;
+  bool has_tunnel_ = false;
   std::vector<std::string> relay_rules_;  // from the last listings
   std::vector<PortKey> relayed_;          // as guard_relays() last got them
   std::string relay_edits_;               // last applied

@@ -22,6 +22,7 @@
 #include "netmesh/kernel/routing.h"
 #include "netmesh/kernel/seen_reader.h"
 #include "netmesh/kernel/state_file.h"
+#include "netmesh/kernel/tunnel_devices.h"
 #include "netmesh/kernel/zones_probe.h"
 #include "netmesh/plan/allocate.h"
 #include "netmesh/plan/bridge_networks.h"
@@ -191,7 +192,7 @@ Result<mesh::Seen> KernelPlane::read(const WantedNetwork& wanted) {
   std::vector<std::string> bridges{mesh::kBridgeLink};
   for (const Network& network : wanted.own)
     if (mesh::is_bridge(network)) bridges.push_back(mesh::bridge_link_of(network));
-  const mesh::Transit transit = state_->firewall.update(bridges);
+  const mesh::Transit transit = state_->firewall.update(bridges, !state_->networks.ends.tunnel_address.none());
   state_->handles->listeners.leave_out(state_->proxy.inodes());
   const bool ends_round = state_->expire_spaces(wanted);
   auto seen = mesh::read_kernel(*state_->handles, wanted, state_->memory, std::exchange(state_->last_seen, {}));
@@ -253,6 +254,7 @@ Result<NetworkSeen> KernelPlane::apply(const WantedNetwork& asked) {
   state_->is_settled = plan.steps.empty();
   state_->last_seen = std::move(seen->spaces);
   report_now.problems = std::move(problems);
+  report_now.state = wanted.state;
   return report_now;
 }
 
@@ -362,6 +364,7 @@ Result<void> KernelPlane::clear() {
   state_->proxy.clear();
   state_->last_seen.clear();
   Result<void> firewall = state_->firewall.clear();
+  if (auto removed = mesh::remove_tunnel(); !removed) return removed;
   for (mesh::Nft* table : {&handles.nft_ip, &handles.nft_ip6, &handles.nft_bridge})
     if (auto dropped = table->drop(); !dropped) return dropped;
   const auto links = handles.links.links();

@@ -145,6 +145,12 @@ Result<void> Links::make_bridge(const std::string& name, const std::string& mac)
   return unless(Errc::already_exists, netlink_.request(message));
 }
 
+Result<void> Links::make_plain(const std::string& name, const char* kind) {
+  Message message = link_message(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
+  message.put(IFLA_IFNAME, name).nest(IFLA_LINKINFO, [kind](Message& m) { m.put(IFLA_INFO_KIND, kind); });
+  return unless(Errc::already_exists, netlink_.request(message));
+}
+
 // The kernel keeps sending from the namespace of this socket, wherever the device is made.
 Result<void> Links::make_vxlan(const std::string& name, const Vxlan& vxlan, int netns) {
   Message message = link_message(RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL);
@@ -228,6 +234,15 @@ Result<void> Links::set_mac(const std::string& name, const std::string& mac) {
 
 // Joining first: a port's mode belongs to the port, which exists only as part of a bridge.
 Result<void> Links::dress(const std::string& name, const Link& link) {
+  if (link.vxlan) {  // the kernel refuses this together with an MTU
+    Message source = link_message(RTM_NEWLINK, 0);
+    source.put(IFLA_IFNAME, name).nest(IFLA_LINKINFO, [&](Message& m) {
+      m.put(IFLA_INFO_KIND, "vxlan");
+      m.nest(IFLA_INFO_DATA,
+             [&](Message& data) { data.put_bytes(IFLA_VXLAN_LOCAL, network_order(link.vxlan->local)); });
+    });
+    if (auto changed = netlink_.request(source); !changed) return changed;
+  }
   Message join = link_message(RTM_NEWLINK, 0);
   join.put(IFLA_IFNAME, name);
   if (!link.parent.empty()) join.put(IFLA_IFALIAS, std::string{kChildAlias} + link.parent);
@@ -258,7 +273,7 @@ Result<void> Links::dress(const std::string& name, const Link& link) {
 Result<void> Links::add_address(int index, const std::string& cidr) {
   Message message = address_message(RTM_NEWADDR, NLM_F_CREATE | NLM_F_REPLACE, index, cidr);
   const auto slash = cidr.find('/');
-  if (const auto v4 = Ipv4::parse(cidr.substr(0, slash))) {
+  if (const auto v4 = Ipv4::parse(cidr.substr(0, slash)); v4 && !cidr.ends_with("/32")) {
     const auto prefix = static_cast<unsigned>(std::stoul(cidr.substr(slash + 1)));
     message.put_bytes(IFA_BROADCAST, network_order(Subnet::around(*v4, prefix).broadcast()));
   }

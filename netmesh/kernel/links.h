@@ -33,6 +33,7 @@ class Links {
   Result<void> make_bridge(const std::string& name, const std::string& mac = {});
   // In the namespace `netns`, with ARP answered from its neighbour entries, and nothing learned.
   Result<void> make_vxlan(const std::string& name, const Vxlan& vxlan, int netns);
+  Result<void> make_plain(const std::string& name, const char* kind);  // a kind without options
   Result<void> make_veth(const VethPair& pair);
   // A macvlan or ipvlan, in the namespace `netns`, on its parent in this one.
   Result<void> make_child(const std::string& name, const Link& link, int netns);
@@ -41,7 +42,8 @@ class Links {
   Result<void> remove_all(const std::vector<std::string>& names);
   Result<void> set_up(const std::string& name);
   Result<void> set_mac(const std::string& name, const std::string& mac);
-  // MAC (if one is wanted), MTU, its place in a bridge, and up. Addresses are not touched.
+  // MAC (if one is wanted), MTU, its place in a bridge, the source of a VXLAN, and up.
+  // Addresses are not touched.
   Result<void> dress(const std::string& name, const Link& link);
   Result<void> add_address(int index, const std::string& cidr);  // "172.18.0.2/16"
   Result<void> remove_address(int index, const std::string& cidr);

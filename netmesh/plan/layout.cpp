@@ -12,6 +12,7 @@
 #include "netmesh/plan/network_index.h"
 #include "netmesh/plan/relayed_ports.h"
 #include "netmesh/plan/rules/overlay_rules.h"
+#include "netmesh/plan/rules/tunnel_rules.h"
 #include "netmesh/plan/sysctl_name.h"
 #include "netmesh/plan/taken_ports.h"
 #include "netmesh/plan/transport_problem.h"
@@ -64,7 +65,7 @@ class LayingOut {
   }
 
  private:
-  bool is_possible(const Overlay& overlay) const { return facts_.can_seal || !overlay.encrypted; }
+  bool is_possible(const Overlay& overlay) const { return facts_.can_seal || !overlay.uses_ipsec; }
 
   void refuse_encrypted(const std::string& id, const Overlay& overlay) {
     impossible_[id] =
@@ -159,6 +160,7 @@ class LayingOut {
     if (!entry.none()) drop_late_answers(space.rules, entry);
     if (facts_.transit != Transit::allowed) keep_ports_on_their_links(space.rules, bridges, ports, facts_.uplinks);
     if (facts_.transit == Transit::dropped_by_own_table) drop_transit(space.rules, bridges);
+    add_tunnel_rules(space.rules, index_.ends, data_path());
     space.rules6 = node_rules6(bridges);
     space.bridge_rules = isolation_rules();
     space.sealing = sealing();
@@ -187,7 +189,7 @@ class LayingOut {
     bool any = false;
     std::set<Ipv4> others;
     for (const auto& [id, overlay] : index_.overlays) {
-      if (!overlay.encrypted || !is_possible(overlay)) continue;
+      if (!overlay.uses_ipsec || !is_possible(overlay)) continue;
       any = true;
       for (const auto& [service, group] : overlay.tasks->groups())
         for (const OverlayTask& task : group->tasks)
@@ -200,6 +202,21 @@ class LayingOut {
     const std::uint32_t port = wanted_.state == nullptr ? 0 : wanted_.state->data_path_port();
     const auto plain = static_cast<std::uint16_t>(port == 0 ? kDefaultPort : port);
     return encrypted ? sealed_port(plain) : plain;
+  }
+
+  DataPath data_path() const {
+    DataPath path{vxlan_port(false), vxlan_port(true)};
+    for (const auto& [id, overlay] : index_.overlays)
+      (overlay.encrypted ? path.encrypted : path.plain).insert(overlay.network->vni());
+    return path;
+  }
+
+  // None: that of the route, which is the tunnel address for packets in the tunnel.
+  Ipv4 vxlan_source(const Overlay& overlay) const {
+    const OverlayEnds& ends = index_.ends;
+    const bool is_inside =
+        overlay.encrypted ? ends.is_decided : !ends.is_one_lan && (ends.sends_plain_inside || ends.plain.empty());
+    return is_inside || facts_.is_behind_nat ? Ipv4{} : ends.address;
   }
 
   // A leg on docker_gwbridge, and the way out over it.
@@ -223,8 +240,7 @@ class LayingOut {
     Link& vxlan = space.links[kOverlayVxlan];
     vxlan = bridge_port(kOverlayBridge, overlay.mtu, {false, true, false});
     vxlan.kind = "vxlan";
-    vxlan.vxlan =
-        Vxlan{overlay.network->vni(), vxlan_port(overlay.encrypted), facts_.is_behind_nat ? Ipv4{} : index_.node};
+    vxlan.vxlan = Vxlan{overlay.network->vni(), vxlan_port(overlay.encrypted), vxlan_source(overlay)};
     if (facts_.filters_bridged) space.sysctls["net.bridge.bridge-nf-call-iptables"] = "0";
     const OverlayPeers& peers = layout_.peers[overlay_space(id)] = peers_of(overlay, index_);
     if (peers.is_ingress) add_ingress(space, overlay, peers.routers);
@@ -381,7 +397,7 @@ class LayingOut {
     // A task whose end is in the log may still have its sandbox here, and another task its address.
     if (!overlay.is_held_by(name, address, sandbox.since)) return false;
     const std::string six = six_in(attachment.addresses());
-    const bool crosses_nat = facts_.is_behind_nat && index_.nodes.size() > 1;
+    const bool crosses_nat = facts_.is_behind_nat && index_.ends.routers.size() > 1;
     for (const std::string& why :
          {overlap_problem(*wanted_.state, overlay, address, facts_.subnet, rules.egress_address),
           transport_problem(overlay, !six.empty(), crosses_nat ? index_.node : Ipv4{})}) {

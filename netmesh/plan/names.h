@@ -25,6 +25,7 @@ inline constexpr char kOverlayVxlan[] = "skvxlan";
 inline constexpr char kIngressLink[] = "eth0";  // the ingress network's leg on docker_gwbridge
 inline constexpr char kTaskLinkPrefix[] = "skt";
 inline constexpr char kNodeLegPrefix[] = "skn";
+inline constexpr char kTunnelLinkPrefix[] = "skw";  // not the planner's (netmesh/kernel/tunnel_devices.h)
 // Of the bridges behind which the nodes of the demo and local machines run. Their scripts own them.
 inline constexpr char kDemoLinkPrefix[] = "skein-";
 inline constexpr char kDefaultBridge[] = "bridge";  // the id of the network that containers are on unless they say so

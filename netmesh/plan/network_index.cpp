@@ -7,13 +7,14 @@
 #include <unordered_map>
 
 #include "events/base/text.h"
+#include "events/domain/tunnel.h"
 #include "netmesh/plan/address_bytes.h"
 #include "netmesh/plan/esp_keys.h"
+#include "netmesh/plan/transport_problem.h"
 
 namespace skein::mesh {
 namespace {
 
-constexpr std::uint32_t kDefaultMtu = 1500;
 constexpr std::uint32_t kVxlanBytes = 50;
 constexpr std::uint32_t kLeastMtu = 576;
 
@@ -22,13 +23,19 @@ bool is_encrypted(const Network& network) {
   return std::any_of(options.begin(), options.end(), [](const Label& one) { return one.key() == "encrypted"; });
 }
 
-std::uint32_t mtu_of(const Network& network) {
-  std::uint32_t mtu = kDefaultMtu;
-  for (const Label& option : network.spec().driver_options()) {
-    if (option.key() == "com.docker.network.driver.mtu") mtu = leading_number(option.value(), mtu);
+// An overlay with IPv6 that was made for packets in the clear keeps it, at the price of fragments.
+std::uint32_t mtu_of(const Overlay& overlay, const OverlayEnds& ends) {
+  std::uint32_t link = ends.link_mtu;
+  for (const Label& option : overlay.network->spec().driver_options()) {
+    if (option.key() == "com.docker.network.driver.mtu") link = leading_number(option.value(), link);
   }
-  const std::uint32_t inside = std::max(mtu, kLeastMtu + kVxlanBytes) - kVxlanBytes;
-  return is_encrypted(network) ? (inside - kSealBytes) / 4 * 4 : inside;
+  const auto inside = [link](std::uint32_t outer) {
+    return std::max(std::min(link, outer), kLeastMtu + kVxlanBytes) - kVxlanBytes;
+  };
+  if (overlay.uses_ipsec) return (inside(link) - kSealBytes) / 4 * 4;
+  if (ends.is_one_lan && !overlay.encrypted) return inside(link);
+  const std::uint32_t mtu = inside(std::max(std::min(link, ends.link_mtu), kLeastMtu) - tunnel::kOverheadBytes);
+  return overlay.network->spec().ipv6() && inside(link) >= kLeastIpv6Mtu ? std::max(mtu, kLeastIpv6Mtu) : mtu;
 }
 
 std::vector<OverlaySubnet> subnets_of(const Network& network) {
@@ -42,12 +49,13 @@ std::vector<OverlaySubnet> subnets_of(const Network& network) {
   return out;
 }
 
-Overlay overlay_of(const Network& network) {
+Overlay overlay_of(const Network& network, const OverlayEnds& ends) {
   Overlay overlay;
   overlay.network = &network;
   overlay.subnets = subnets_of(network);
-  overlay.mtu = mtu_of(network);
   overlay.encrypted = is_encrypted(network);
+  overlay.uses_ipsec = overlay.encrypted && !ends.is_decided;
+  overlay.mtu = mtu_of(overlay, ends);
   return overlay;
 }
 
@@ -93,14 +101,15 @@ NetworkIndex::NetworkIndex(const WantedNetwork& wanted) { update(wanted); }
 
 void NetworkIndex::update(const WantedNetwork& wanted) {
   node = {};
-  nodes.clear();
+  ends = {};
   overlays.clear();
   sixes.clear();
   problems.clear();
   if (wanted.state == nullptr) return groups_.update({}, {});
   const SwarmNetworks& state = *wanted.state;
-  add_nodes(wanted);
-  TaskPlaces places{node, nodes, {}};
+  ends = overlay_ends(state, wanted.node_id, problems);
+  if (const auto own = ends.routers.find(wanted.node_id); own != ends.routers.end()) node = own->second;
+  TaskPlaces places{node, ends.routers, {}};
   for (const WantedSandbox& sandbox : wanted.sandboxes) places.local[sandbox.task.str()] = sandbox.serving;
   groups_.update(state.tasks(), std::move(places));
   for (const Network& network : state.networks()) add_overlay(network, state.index());
@@ -108,20 +117,8 @@ void NetworkIndex::update(const WantedNetwork& wanted) {
   add_members(state);
 }
 
-void NetworkIndex::add_nodes(const WantedNetwork& wanted) {
-  for (const MeshNode& one : wanted.state->nodes()) {
-    const Ipv4 address = address_in(one.addr());
-    if (address.none()) {
-      problems.push_back(fmt::format("node {}: \"{}\" is not an IPv4 address", one.id(), one.addr()));
-    } else {
-      nodes.emplace_hint(nodes.end(), one.id(), address);
-    }
-  }
-  if (const auto own = nodes.find(wanted.node_id); own != nodes.end()) node = own->second;
-}
-
 void NetworkIndex::add_overlay(const Network& network, std::uint64_t index) {
-  Overlay overlay = overlay_of(network);
+  Overlay overlay = overlay_of(network, ends);
   if (overlay.subnets.empty())
     return problems.push_back(fmt::format("network {}: it has no IPv4 subnet", network.spec().name()));
   overlay.index = index;

@@ -12,6 +12,7 @@
 #include "actors/ports/network_plane.h"
 #include "netmesh/plan/ipv4.h"
 #include "netmesh/plan/netns.h"
+#include "netmesh/plan/overlay_ends.h"
 #include "netmesh/plan/task_groups.h"
 
 namespace skein::mesh {
@@ -31,6 +32,7 @@ struct Overlay {
   std::vector<OverlaySubnet> subnets;  // of IPv4; one at least
   std::uint32_t mtu = 0;
   bool encrypted = false;
+  bool uses_ipsec = false;  // until an upgraded cluster uses the tunnel
   std::uint64_t index = 0;  // of the state
   const NetworkTasks* tasks = nullptr;
   std::vector<const MeshService*> members;  // the services with a task or a virtual IP here, in the order of the state
@@ -49,14 +51,13 @@ struct NetworkIndex {
   std::size_t task_count() const { return groups_.size(); }
   TasksByVip6 in_ipv6(const std::map<Ipv4, Weights>& vips) const;  // those that have IPv6 addresses
 
-  Ipv4 node;  // this one
-  NodeAddresses nodes;
+  Ipv4 node;  // this one's router address
+  OverlayEnds ends;
   std::map<std::string, Overlay> overlays;  // by id
   std::map<Ipv4, std::string> sixes;        // an endpoint's IPv6 address (no prefix length) beside its IPv4 one
   std::vector<std::string> problems;
 
  private:
-  void add_nodes(const WantedNetwork& wanted);
   void add_overlay(const Network& network, std::uint64_t index);
   void add_members(const SwarmNetworks& state);
   void add_virtual_ips(const MeshService& service);

@@ -38,6 +38,10 @@ std::vector<PeerTask> tasks_in(const std::vector<std::shared_ptr<const TaskGroup
 // ARP for a task of another node is answered here, and its frames go to that node. The result has the entries
 // of all ports, because they show which addresses are in use on this node.
 Neighbours entries_of(const OverlayPeers& peers, const std::vector<PeerTask>& tasks, const std::vector<Ipv4>& routers) {
+  const auto end_of = [&peers](Ipv4 router) {
+    const auto end = peers.ends.find(router);
+    return end == peers.ends.end() ? router : end->second;
+  };
   Neighbours out;
   for (const auto& [address, node, six] : tasks) {
     const std::string text = address.text(), mac = mac_of(address);
@@ -45,12 +49,19 @@ Neighbours entries_of(const OverlayPeers& peers, const std::vector<PeerTask>& ta
     if (node.none()) continue;
     out.macs[{kOverlayVxlan, text}] = mac;
     if (!six.empty()) out.macs[{kOverlayVxlan, six}] = mac;
-    out.forwards[{kOverlayVxlan, mac}] = node;
+    out.forwards[{kOverlayVxlan, mac}] = end_of(node);
   }
   for (const auto& [port, address] : peers.ports) out.forwards[{port, mac_of(address)}] = {};
-  for (const Ipv4 node : routers) out.forwards[{kOverlayVxlan, router_mac(node)}] = node;
+  for (const Ipv4 node : routers) out.forwards[{kOverlayVxlan, router_mac(node)}] = end_of(node);
   if (peers.is_ingress) out.macs.try_emplace({kOverlayBridge, kAnyRouter.text()}, router_mac({}));
   return out;
+}
+
+bool has_moved_ends(const EndsByRouter& want, const EndsByRouter& have) {
+  return want.empty() != have.empty() || std::ranges::any_of(want, [&have](const auto& end) {
+           const auto before = have.find(end.first);
+           return before != have.end() && before->second != end.second;
+         });
 }
 
 template <class Map>
@@ -67,8 +78,9 @@ OverlayPeers peers_of(const Overlay& overlay, const NetworkIndex& index) {
   std::ranges::sort(peers.groups);
   peers.has_ipv6 = overlay.mtu >= kLeastIpv6Mtu;
   peers.is_ingress = overlay.network->spec().ingress();
+  peers.ends = overlay.encrypted ? index.ends.encrypted : index.ends.plain;
   if (!peers.is_ingress) return peers;
-  for (const auto& [id, node] : index.nodes)
+  for (const auto& [id, node] : index.ends.routers)
     if (node != index.node) peers.routers.push_back(node);
   std::ranges::sort(peers.routers);
   peers.routers.erase(std::unique(peers.routers.begin(), peers.routers.end()), peers.routers.end());
@@ -91,7 +103,7 @@ NeighbourChange neighbour_change(const Neighbours& want, const Neighbours& have)
 }
 
 NeighbourChange neighbour_change(const OverlayPeers& want, const OverlayPeers& have) {
-  if (want.is_ingress != have.is_ingress || want.has_ipv6 != have.has_ipv6)
+  if (want.is_ingress != have.is_ingress || want.has_ipv6 != have.has_ipv6 || has_moved_ends(want.ends, have.ends))
     return neighbour_change(neighbours_of(want), neighbours_of(have));
   const std::vector<PeerTask> to = tasks_in(sorted_without(want.groups, have.groups), want.has_ipv6);
   const std::vector<PeerTask> from = tasks_in(sorted_without(have.groups, want.groups), have.has_ipv6);

@@ -26,6 +26,7 @@ struct OverlayPeers {
   std::map<std::string, Ipv4> ports;                     // of the bridge -> the address of the sandbox there
   bool is_ingress = false;
   std::vector<Ipv4> routers;  // of the ingress network: the other nodes; sorted, each once
+  EndsByRouter ends = {};
 };
 
 OverlayPeers peers_of(const Overlay& overlay, const NetworkIndex& index);  // without ports

@@ -35,7 +35,13 @@ bool is_right(const std::string& space, const Link& want, const SeenLink& have) 
   const bool has_mtu = want.mtu == 0 || want.mtu == have.mtu || is_task_space(space);
   const bool at_place = want.master.empty() || (want.master == have.master && want.port == have.port);
   return have.up && has_mtu && (want.mac.empty() || want.mac == have.mac) && at_place && want.parent == have.parent &&
-         has_right_addresses(space, want, have);
+         want.vxlan == have.vxlan && has_right_addresses(space, want, have);
+}
+
+// A device gains or loses its source address without an interruption. With another one, it would keep cached routes.
+bool can_become(const std::optional<Vxlan>& have, std::optional<Vxlan> want) {
+  if (have && want && (have->local.none() || want->local.none())) want->local = have->local;
+  return have == want;
 }
 
 // The container has put a default route of its own in the place of ours.
@@ -246,7 +252,7 @@ class Planning {
   void make(const std::string& space, const std::string& name, const Link& want) {
     const auto& links = have_[space].links;
     const auto found = links.find(name);
-    if (found != links.end() && found->second.kind == want.kind && found->second.vxlan == want.vxlan &&
+    if (found != links.end() && found->second.kind == want.kind && can_become(found->second.vxlan, want.vxlan) &&
         (found->second.parent.empty() || found->second.parent == want.parent))
       return;
     if (found != links.end()) {
@@ -286,9 +292,18 @@ class Planning {
       }
       add(MakeLeg{leg, inside.mac});
     }
+    follow_mtu(leg, outside.mtu);
     // The inside is up before the outside: the bridge port then has a carrier, and forwards, from its first moment.
     dress(leg.space, leg.inside, inside, true);
     dress(leg.outside_space, leg.outside, outside);
+  }
+
+  // When the MTU of an overlay changes, running tasks get it, too.
+  void follow_mtu(const Leg& leg, std::uint32_t mtu) {
+    const auto& outer = have_[leg.outside_space].links;
+    if (const auto outside = outer.find(leg.outside); is_overlay_space(leg.outside_space) && outside != outer.end() &&
+                                                      outside->second.up && outside->second.mtu != mtu)
+      add(DressLink{leg.space, leg.inside, layout_.spaces.at(leg.space).links.at(leg.inside), {}, true});
   }
 
   bool are_joined(const Leg& leg) {

@@ -22,7 +22,7 @@ namespace skein::mesh {
 struct OverlayTask {
   MeshTaskPtr task;
   Ipv4 address;
-  Ipv4 node;  // where its node's VXLAN packets go
+  Ipv4 node;  // its node's router address (overlay_ends.h)
   bool local = false;
   bool serves = false;
 };

@@ -7,7 +7,7 @@ namespace skein::mesh {
 std::string transport_problem(const Overlay& overlay, bool with_ipv6, Ipv4 translated) {
   const std::string& name = overlay.network->spec().name();
   // ESP covers the checksum of UDP, which NAT would have to correct.
-  if (overlay.encrypted && !translated.none())
+  if (overlay.uses_ipsec && !translated.none())
     return fmt::format("network {}: encrypted overlays do not work through NAT, and no link of this node has {}", name,
                        translated.text());
   if (!with_ipv6 || overlay.mtu >= kLeastIpv6Mtu) return {};

@@ -29,6 +29,7 @@ constexpr std::array kControlOperations{
     grpc_call("Survey?TAG", "read", Effect::read),
     grpc_call("Survey?VOLUMES", "volume ls", Effect::quiet),
     grpc_call("Survey?ROUTES", "service ls", Effect::quiet),
+    grpc_call("Survey?PATHS", "node ls", Effect::quiet),
     grpc_call("Survey?USAGE", "top", Effect::read),
     grpc_call("Survey?IMAGES", "image locate", Effect::read),
     grpc_call("Recover", "backup", Effect::act),

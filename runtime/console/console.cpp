@@ -297,6 +297,7 @@ std::vector<Handler<ConsolePorts>> console_handlers() {
       {page_read("/data/usage"), data_handler<usage_page>},
       {page_read("/data/samples"), data_handler<samples_page>},
       {page_read("/data/uses"), data_handler<uses_page>},
+      {page_read("/data/paths"), data_handler<paths_page>},
       {page_read("/data/routes"), data_handler<routes_page>},
       {page_read("/data/volumes"), data_handler<volumes_page>},
       {{"GET", "/data/containers", "container ls", Effect::read}, containers_route},

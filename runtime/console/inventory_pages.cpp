@@ -8,6 +8,7 @@
 #include "events/base/ascii.h"
 #include "runtime/query/leader_status.h"
 #include "runtime/query/object_rows.h"
+#include "runtime/query/path_rows.h"
 #include "runtime/query/route_rows.h"
 #include "runtime/query/service_uses.h"
 #include "runtime/query/state_names.h"
@@ -135,6 +136,21 @@ Result<Json> routes_page(const PageRequest& page) {
   for (const Object& each : found->objects)
     out["certificates"].push_back(certificate_row_json(*shown_with(key, each.as<SiteCertificate>()), *cluster, now));
   for (const EntryStatus& entry : live.entries()) out["entries"].push_back(entry_row_json(entry));
+  return out;
+}
+
+Result<Json> paths_page(const PageRequest& page) {
+  Json out{{"paths", Json::array()}};
+  const PathStatus live = leaders_part(page, query_path_status(page.gateway), "the paths", out);
+  put(out, "note", live.note());
+  for (const PathRow& row : path_rows(live))
+    out["paths"].push_back(Json{{"node", row.from_id},
+                                {"to", row.to},
+                                {"path", row.path},
+                                {"by", row.by},
+                                {"roundTrip", row.round_trip},
+                                {"mtu", row.mtu},
+                                {"traffic", row.traffic}});
   return out;
 }
 

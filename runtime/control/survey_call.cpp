@@ -83,6 +83,8 @@ Result<void> survey(Gateway& gateway, const SurveyRequest& request, SurveyReply&
       return put_surveyed(query_volume_status(gateway), reply.mutable_volumes());
     case SurveyRequest::ROUTES:
       return put_surveyed(query_route_status(gateway), reply.mutable_routes());
+    case SurveyRequest::PATHS:
+      return put_surveyed(query_path_status(gateway), reply.mutable_paths());
     case SurveyRequest::USAGE:
       return put_surveyed(read_usage_of(gateway, request.service(), request.node(), request.seconds()),
                           reply.mutable_usage());

@@ -101,6 +101,9 @@ std::string node_text(const Event& event) {
       return event.node_described().description().hostname();
     case Event::kNodeAddressed:
       return "on the ingress network as " + event.node_addressed().ingress_address();
+    case Event::kNodeTunnelSet:
+      if (!event.node_tunnel_set().has_tunnel()) return "needs no tunnel";
+      return "in the tunnel as " + event.node_tunnel_set().tunnel().address();
     case Event::kNodeContainerAttached:
       return attached_text(event.node_container_attached().container());
     default:

@@ -12,6 +12,7 @@
 #include "actors/node_actors.h"
 #include "events/base/files.h"
 #include "netmesh/kernel/kernel_plane.h"
+#include "netmesh/kernel/kernel_tunnel.h"
 #include "runtime/access/access_guard.h"
 #include "runtime/access/authorization_plugins.h"
 #include "runtime/access/listener_guard.h"
@@ -22,6 +23,7 @@
 #include "runtime/console/local_console.h"
 #include "runtime/containers/crun_executor.h"
 #include "runtime/containers/drivers/volume_drivers.h"
+#include "runtime/containers/networks/host_programs.h"
 #include "runtime/containers/networks/node_plane.h"
 #include "runtime/containers/networks/own_networks.h"
 #include "runtime/containers/standalone/standalone_host.h"
@@ -51,6 +53,7 @@
 #include "runtime/node/process_memory.h"
 #include "runtime/node/reader_port.h"
 #include "runtime/node/root_lock.h"
+#include "runtime/node/tunnel_key.h"
 #include "runtime/node/usage/usage_sampler.h"
 #include "runtime/swarm/node_file.h"
 #include "runtime/swarm/swarm_node.h"
@@ -101,6 +104,7 @@ class Daemon {
   std::unique_ptr<KernelPlane> plane_;
   std::unique_ptr<NodeNetworks> networks_;
   std::unique_ptr<NodePlane> node_plane_;
+  KernelTunnel tunnel_{tunnel_key_path(config_), run_host_program};
   std::shared_ptr<void> running_mesh_;  // stops the mesh actor before its plane is destroyed
   std::unique_ptr<OwnNetworks> own_networks_;
   std::unique_ptr<NodeCatalog> catalog_;
@@ -163,7 +167,7 @@ void Daemon::start_mesh(const std::string& id) {
   const auto member = read_node_file(config_.data_root + "/swarm/node.json");  // SwarmNode reports a refusal
   actors_->start_mesh({node_plane_.get(), standalone_sandboxes(containers), task_sandboxes(containers),
                        [&containers] { return attached_containers(containers); },
-                       member && *member ? (*member)->node_id : ""});
+                       member && *member ? (*member)->node_id : "", &tunnel_});
   running_mesh_ = {actors_.get(), [](NodeActors* actors) { actors->stop_mesh(); }};
   own_networks_ = std::make_unique<OwnNetworks>(id, *networks_, *node_plane_, *actors_);
 }
@@ -263,6 +267,7 @@ Result<void> Daemon::open_components() {
   parts.on_output_erased = [this](const std::string& service_id) {
     if (NodeNotices* const notices = notices_) notices->erase_values(service_id);
   };
+  parts.tunnel_key = [this] { return place_tunnel_key(config_); };
   parts.usage = std::bind_front(&UsageSampler::ask, sampler_.get());
   Result<std::unique_ptr<SwarmNode>> node = SwarmNode::open(std::move(parts), std::move(*found));
   if (!node) return node.refusal();

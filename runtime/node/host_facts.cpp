@@ -10,8 +10,8 @@
 
 #include "events/base/files.h"
 #include "events/store/log_level.h"
-#include "netmesh/kernel/ipsec.h"
 #include "runtime/containers/logs/log_settings.h"
+#include "runtime/containers/networks/host_programs.h"
 #include "runtime/containers/oci/apparmor.h"
 #include "runtime/node/config/reloadable.h"
 #include "runtime/node/generic_resources.h"
@@ -159,8 +159,7 @@ NodeDescription describe_node(const HostFacts& facts, const std::vector<std::str
   for (const GenericResource& item : facts.generic_resources) *description.mutable_resources()->add_generic() = item;
   description.set_engine_version(facts.engine_version);
   description.set_log_level(kLogLevel);
-  static const bool can_encrypt = mesh::can_seal();  // tried out once: the kernel stays the same
-  description.set_lacks_esp(!can_encrypt);
+  description.set_lacks_wireguard(!has_wireguard());
   for (const std::string& label : facts.labels) {
     Label& added = *description.add_engine_labels();
     added.set_key(label.substr(0, label.find('=')));

@@ -39,4 +39,8 @@ Result<RouteStatus> query_route_status(Gateway& gateway, std::chrono::seconds wa
   return query_leader(gateway, wait, &Command::mutable_read_route_status, &Outcome::route_status);
 }
 
+Result<PathStatus> query_path_status(Gateway& gateway, std::chrono::seconds wait) {
+  return query_leader(gateway, wait, &Command::mutable_read_path_status, &Outcome::path_status);
+}
+
 }  // namespace skein

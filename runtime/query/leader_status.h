@@ -14,5 +14,6 @@ inline constexpr std::chrono::seconds kLeaderStatusWait{10};
 Result<ProblemList> query_problems(Gateway& gateway, std::chrono::seconds wait);
 Result<VolumeStatusList> query_volume_status(Gateway& gateway, std::chrono::seconds wait = kLeaderStatusWait);
 Result<RouteStatus> query_route_status(Gateway& gateway, std::chrono::seconds wait = kLeaderStatusWait);
+Result<PathStatus> query_path_status(Gateway& gateway, std::chrono::seconds wait = kLeaderStatusWait);
 
 }  // namespace skein

@@ -5,9 +5,13 @@
 #include <filesystem>
 #include <utility>
 
+#include "actors/node_actors.h"
+#include "actors/plan/network/tunnel_map.h"
 #include "runtime/containers/drivers/volume_drivers.h"
 #include "runtime/containers/task_sandboxes.h"
 #include "runtime/swarm/backup_images.h"
+#include "runtime/swarm/node_addresses.h"
+#include "runtime/system/host_address.h"
 #include "runtime/volumes/drill_volumes.h"
 
 namespace skein {
@@ -57,10 +61,17 @@ void AgentServices::start(const NodeFile& file, std::vector<FoundContainer> foun
   };
   if (file.restore && file.restore->status.mode != plan::RestoreMode::replace)  // it is a drill, or may become one
     note_pools_before_drill(parts_.settings.data_root, parts_.dir());
-  volumes_ =
-      NodeVolumeStore::open({parts_.settings.data_root, file.node_id, file.listen_addr, parts_.executor,
-                             [this] { return credentials(); }, std::move(write_backup), is_drill,
-                             [this](const Gate& gate) { return images_for_backup(gateway(), parts_.images, gate); }});
+  volumes_ = NodeVolumeStore::open(
+      {parts_.settings.data_root, file.node_id, file.listen_addr, parts_.executor, [this] { return credentials(); },
+       std::move(write_backup), is_drill,
+       [this](const Gate& gate) { return images_for_backup(gateway(), parts_.images, gate); },
+       [this, id = file.node_id](const std::string& host) {
+         const auto networks = parts_.actors.swarm_networks();
+         return plan::addresses_of_machine(networks ? plan::tunnel_map(*networks, id) : plan::TunnelMap{}, host);
+       }});
+  is_behind_nat_ = file.is_behind_nat;
+  const HostPort listen = split_host_port(file.listen_addr);
+  has_listen_address_ = (listen.host != "0.0.0.0" && listen.host != "::") || listen.port != kManagerPort;
   NodeParts node;
   node.volumes = volumes_.get();
   node.node_id = file.node_id;
@@ -139,6 +150,13 @@ NodeDescription AgentServices::description() const {
   const std::shared_ptr<const Credentials> mine = credentials();
   *now.mutable_tls() = tls_info_of(mine->cert_pem, mine->roots_pem);
   output_eraser_.describe(now);
+  now.set_is_behind_nat(is_behind_nat_);
+  now.set_has_listen_address(has_listen_address_);
+  if (now.lacks_wireguard() || !parts_.tunnel_key) return now;
+  if (const Result<std::string> key = parts_.tunnel_key())
+    now.set_tunnel_key(*key);
+  else
+    spdlog::error("tunnel: this node has no key error={:?}", key.refusal().text);
   return now;
 }
 

@@ -84,7 +84,8 @@ class AgentServices {
   Renewal renewal_;
   RemovalWatch removal_watch_{
       {*identity_, enroll_, role_, [this](const Refusal& why) { sessions_.refuse_sessions(why); }}};
-  std::string disk_trouble_;  // used by jobs of describer_ only
+  bool is_behind_nat_ = false, has_listen_address_ = false;  // set by start()
+  std::string disk_trouble_;                                 // used by jobs of describer_ only
   // Not the effects' thread, which hangs if the disk does. One job at a time, so the newest description is shown last.
   WorkPool describer_{1};
   ImageExpiry image_expiry_{parts_, [this](const ImageReferences& asked) { return image_exchange_.unneeded(asked); }};

@@ -65,6 +65,7 @@ Result<NodeFile> place_node(NodeFile file, const TypedAddresses& typed, const st
 
 Result<NodeFile> move_node(NodeFile file, const TypedAddresses& typed) {
   TypedAddresses next = typed;
+  if (!typed.advertise.empty()) file.is_behind_nat = false;
   if (next.listen.empty() || next.listen == join_host_port(kEverywhere, kManagerPort)) {
     const HostPort old = split_host_port(file.listen_addr);
     const bool moves = !typed.advertise.empty() && old.host == file.addr;

@@ -59,6 +59,7 @@ Result<std::optional<NodeFile>> read_node_file(const std::string& path) {
   read.founding = json.value("founding", false);
   read.restored = json.value("restored", false);
   read.original_addr = json.value("original_addr", "");
+  read.is_behind_nat = json.value("behind_nat", false);
   read.managers = read_manager_map(json);
   if (json.contains("restore") && json["restore"].is_object())
     read.restore = read_restore_note(json["restore"]);
@@ -80,6 +81,7 @@ Result<void> write_node_file(const std::string& path, const NodeFile& file) {
                          {"founding", file.founding},
                          {"restored", file.restored}};
   if (!file.original_addr.empty()) json["original_addr"] = file.original_addr;
+  if (file.is_behind_nat) json["behind_nat"] = true;
   if (file.restore)
     json["restore"] = {{"mode", std::string{plan::name_of(file.restore->status.mode)}},
                        {"since_term", file.restore->status.since.value()},

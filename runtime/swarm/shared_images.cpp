@@ -10,6 +10,7 @@
 
 #include "events/domain/image_pins.h"
 #include "events/domain/node.h"
+#include "events/domain/tunnel.h"
 #include "runtime/swarm/image_expiry.h"
 #include "runtime/system/host_address.h"
 
@@ -49,13 +50,16 @@ SpecPtr spec_with_image(const View& view, const std::string& node_id, const std:
 struct ImageNeed {
   NodePtr node;
   SpecPtr spec;
+  ClusterPtr cluster;
 };
 
 // A follower may not have folded the task's assignment yet.
 Result<ImageNeed> need_of(Gateway& gateway, const std::string& node_id, const std::string& image) {
   ImageNeed need;
   const auto look = [&] {
-    gateway.read([&](const View& view) { need = {view.node(node_id), spec_with_image(view, node_id, image)}; });
+    gateway.read([&](const View& view) {
+      need = {view.node(node_id), spec_with_image(view, node_id, image), view.cluster()};
+    });
     return need.node && need.spec;
   };
   if (look() || (gateway.barrier() && look())) return need;
@@ -82,10 +86,11 @@ Result<wire::ImageAdvice> advise_on_expiry(Gateway& gateway, const wire::ImageQu
   return advice;
 }
 
-std::string address_with_port(const Node& node, std::uint32_t port) {
+std::string address_with_port(const ImageNeed& need, std::uint32_t port) {
+  const std::string& host = tunnel::host_of(need.cluster->spec(), *need.node);
   constexpr std::uint32_t kPortMax = 65535;
-  if (port == 0 || port > kPortMax || node.status().addr().empty()) return {};
-  return join_host_port(split_host_port(node.status().addr()).host, std::to_string(port));
+  if (port == 0 || port > kPortMax || host.empty()) return {};
+  return join_host_port(split_host_port(host).host, std::to_string(port));
 }
 
 }  // namespace
@@ -129,7 +134,7 @@ Result<wire::ImageAdvice> SharedImages::locate(const std::string& node_id, const
   return tracker_owner_.call([&] {
     const auto now = std::chrono::steady_clock::now();
     const bool has_it = question.kind() == wire::ImageQuestion::HAVE;
-    const std::string addr = has_it ? address_with_port(*need->node, question.port()) : std::string{};
+    const std::string addr = has_it ? address_with_port(*need, question.port()) : std::string{};
     addr.empty() ? tracker_.failed(image, node_id, question.node_id(), now) : tracker_.has(image, node_id, addr, now);
     if (!addr.empty()) spdlog::debug("images: offered by a node image={:?} node={}", image, node_id);
     return wire::ImageAdvice{};

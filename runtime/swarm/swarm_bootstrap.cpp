@@ -149,6 +149,7 @@ Result<NodeRole> join_swarm(const BootstrapParts& parts, const SwarmJoin& reques
   if (!file) return file.refusal();
   file->node_id = *node_id;
   file->cluster_id = reply->cluster_id();
+  file->is_behind_nat = typed.advertise.empty() && typed.data_path.empty() && file->interface.empty();
   file->managers.assign(reply->managers().begin(), reply->managers().end());
   Result<void> written = write_folder(
       parts, *file, {asked->key_pem, reply->certificate().cert_pem(), reply->certificate().root_ca_cert_pem(), {}});

@@ -49,6 +49,7 @@ struct SwarmParts {
   std::function<void(const std::string& request, std::function<void(std::string)> answer)> usage = {};
   ClaimRegistry* claims = nullptr;                                           // null: images do not expire
   std::function<void(const std::string& service_id)> on_output_erased = {};  // any thread; may be empty
+  std::function<Result<std::string>()> tunnel_key = {};  // the public one, created on first use; may be empty
 
   std::string dir() const { return settings.data_root + "/swarm"; }
 };

@@ -226,8 +226,9 @@ void DiskVolumeStore::probe(std::string host, std::int64_t timeout_ns, std::func
   const Done<MachineAnswer> notify = [done = std::move(done)](const Result<MachineAnswer>& result) {
     done(result ? *result : MachineAnswer::unknown);
   };
-  answer(leases_, notify, [host = std::move(host), timeout_ns]() -> Result<MachineAnswer> {
-    return probe_machine(host, std::chrono::nanoseconds{timeout_ns});
+  answer(leases_, notify, [this, host = std::move(host), timeout_ns]() -> Result<MachineAnswer> {
+    const auto& addresses_of = options_.addresses_of_machine;
+    return probe_machine(addresses_of ? addresses_of(host) : std::vector{host}, std::chrono::nanoseconds{timeout_ns});
   });
 }
 

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "actors/ports/volume_store.h"
 #include "runtime/system/gate.h"
@@ -33,6 +34,7 @@ class NodeVolumeStore : public VolumeStore {
     std::function<Result<void>(const std::string& file)> write_manager_backup;  // any thread, as the next
     std::function<bool()> is_drill;                                             // or an unconfirmed restore
     std::function<BackupImageSource(const Gate&)> images = {};                  // may be empty
+    std::function<std::vector<std::string>(const std::string& host)> addresses_of_machine = {};  // likewise
   };
   static std::unique_ptr<NodeVolumeStore> open(Options options);
 

@@ -1,7 +1,6 @@
-// Encrypted overlay networks are refused when they are created if no node could carry them.
+// The leader gives tunnel addresses, and refuses what would need the tunnel on a node that cannot have it.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
-
-#include <caf/send.hpp>
 
 #include "tests/actors/test_node.h"
 
@@ -11,39 +10,62 @@ namespace {
 class EncryptedNetworkTest : public testing::Test {
  protected:
   EncryptedNetworkTest() { node.found(); }
-  void say_of_kernel(bool lacks_esp) {
-    wire::AgentHello hello;
-    *hello.mutable_description() = described("host1");
-    hello.mutable_description()->set_lacks_esp(lacks_esp);
-    hello.set_addr("127.0.0.1");
-    hello.set_manager_addr("127.0.0.1:2377");
-    caf::anon_send(node.session, HelloChanged{std::move(hello)});
-    node.actors.pass(std::chrono::milliseconds{200});
+  Outcome join(char letter, const std::string& addr, bool has_wireguard = true) {
+    Command command;
+    JoinNode& join = *command.mutable_join_node();
+    join.set_node_id(std::string(25, letter));
+    join.set_addr(addr);
+    *join.mutable_description() = described(std::string{letter});
+    join.mutable_description()->set_lacks_wireguard(!has_wireguard);
+    if (has_wireguard) join.mutable_description()->set_tunnel_key(std::string(32, letter));
+    return node.done(std::move(command));
   }
-  Outcome make_network(const std::string& name, bool encrypted) {
+  Outcome trust(const std::string& lans) {
+    Command command;
+    command.mutable_change_setting()->set_name("network.trusted-lan");
+    command.mutable_change_setting()->set_value(lans);
+    return node.done(std::move(command));
+  }
+  Outcome make_encrypted_network() {
     Command command;
     NetworkSpec& spec = *command.mutable_create_network()->mutable_spec();
-    spec.set_name(name);
-    if (encrypted) spec.add_driver_options()->set_key("encrypted");
+    spec.set_name("vault");
+    spec.add_driver_options()->set_key("encrypted");
     return node.done(std::move(command));
+  }
+  std::string tunnel_of(char letter) {
+    node.actors.run();
+    std::string text;
+    node.read([&](const View& view) { text = view.node(std::string(25, letter))->tunnel().ShortDebugString(); });
+    return text;
   }
 
   TestNode node;
 };
 
-TEST_F(EncryptedNetworkTest, IsRefusedWhenNoNodeCanEncrypt) {
-  say_of_kernel(true);
-  const Outcome refused = make_network("secret", true);
-  EXPECT_EQ(refused.code(), static_cast<std::uint32_t>(Errc::failed_precondition));
-  EXPECT_NE(refused.text().find("need IPsec (ESP with AES-GCM)"), std::string::npos) << refused.text();
-  EXPECT_EQ(make_network("open", false).code(), 0U);
+TEST_F(EncryptedNetworkTest, NodesWithOneAddressGetTwoRouters) {
+  ASSERT_EQ(join('a', "192.0.2.1").text(), "");
+  ASSERT_EQ(join('b', "192.0.2.1").text(), "");
+  EXPECT_EQ(tunnel_of('a'), R"(address: "245.0.0.1" router: "192.0.2.1")");
+  EXPECT_EQ(tunnel_of('b'), R"(address: "245.0.0.2" router: "245.0.0.2")");
 }
 
-TEST_F(EncryptedNetworkTest, IsMadeWhenSomeNodeCan) {
-  say_of_kernel(true);
-  node.join("node2");
-  node.actors.run();
-  EXPECT_EQ(make_network("secret", true).code(), 0U);
+TEST_F(EncryptedNetworkTest, ATrustedLanNeedsTheTunnelOnlyForEncryptedNetworks) {
+  ASSERT_EQ(join('a', "127.0.0.2").text(), "");
+  ASSERT_EQ(trust("127.0.0.0/8").text(), "");
+  EXPECT_EQ(tunnel_of('a'), "");
+  ASSERT_EQ(make_encrypted_network().text(), "");
+  EXPECT_EQ(tunnel_of('a'), R"(address: "245.0.0.2" router: "127.0.0.2")");
+}
+
+TEST_F(EncryptedNetworkTest, NothingFallsBackToClearText) {
+  const auto names_the_package = testing::HasSubstr("install the package wireguard-tools on a");
+  EXPECT_THAT(join('a', "127.0.0.2", false).text(), names_the_package);
+  ASSERT_EQ(trust("127.0.0.0/8").text(), "");
+  ASSERT_EQ(join('a', "127.0.0.2", false).text(), "");
+  EXPECT_THAT(make_encrypted_network().text(), names_the_package);
+  EXPECT_THAT(trust("off").text(), names_the_package);
+  EXPECT_THAT(join('b', "192.0.2.1").text(), names_the_package);
 }
 
 }  // namespace

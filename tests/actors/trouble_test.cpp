@@ -31,8 +31,8 @@ TEST(LeadTest, WhoWaitsWhenTheLeadIsLostForGoodIsToldThatTheOutcomeIsUnknown) {
   EXPECT_FALSE(told->has_value());
   node.actors.notify(node.view, LeadLost{Term{1}});
   node.actors.pass(1s);
-  EXPECT_EQ(node.actors.actors(), leading - 1 - 11)
-      << "membership, scheduler, reaper, revert, networks, watch, turns, catalog, routes, the "
+  EXPECT_EQ(node.actors.actors(), leading - 1 - 12)
+      << "membership, scheduler, reaper, revert, networks, watch, turns, catalog, routes, paths, the "
          "node's actor and a spare one for streams end too";
   EXPECT_FALSE(told->has_value()) << "the next leader may know";
   node.actors.pass(kUnknownTime);

@@ -5,12 +5,14 @@ set_property(TEST netmesh_in_guest APPEND PROPERTY ENVIRONMENT SKEIN_TEST_IPVS=1
 set_tests_properties(netmesh_in_guest PROPERTIES TIMEOUT 600)
 set_property(TEST netmesh_in_guest APPEND PROPERTY LABELS guest)
 
-skein_python_test(confinement_in_guest ${CMAKE_CURRENT_SOURCE_DIR}/full_guest.py ${Python3_EXECUTABLE}
-                  ${PROJECT_SOURCE_DIR}/tests/support/cases.py ${CMAKE_CURRENT_SOURCE_DIR}/confinement_in_guest.py)
-set_property(TEST confinement_in_guest APPEND PROPERTY ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/integration)
-# Emulated daemons meet the lab's time limits only with both cores.
-set_tests_properties(confinement_in_guest PROPERTIES TIMEOUT 600 RUN_SERIAL ON)
-set_property(TEST confinement_in_guest APPEND PROPERTY LABELS guest)
+foreach(name IN ITEMS confinement_in_guest tunnel_in_guest)
+  skein_python_test(${name} ${CMAKE_CURRENT_SOURCE_DIR}/full_guest.py ${Python3_EXECUTABLE}
+                    ${PROJECT_SOURCE_DIR}/tests/support/cases.py ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
+  set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/integration)
+  # Emulated daemons meet the lab's time limits only with both cores.
+  set_tests_properties(${name} PROPERTIES TIMEOUT 600 RUN_SERIAL ON)
+  set_property(TEST ${name} APPEND PROPERTY LABELS guest)
+endforeach()
 
 add_executable(pool_writer pool_writer.cpp)
 target_include_directories(pool_writer PRIVATE ${PROJECT_SOURCE_DIR})
@@ -26,5 +28,6 @@ foreach(name IN ITEMS power_cut_test guest_pools_test)
 endforeach()
 
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")  # the guest is such a machine; counted as skipped
-  set_tests_properties(netmesh_in_guest confinement_in_guest power_cut_test guest_pools_test PROPERTIES DISABLED ON)
+  set_tests_properties(netmesh_in_guest confinement_in_guest tunnel_in_guest power_cut_test guest_pools_test
+                       PROPERTIES DISABLED ON)
 endif()

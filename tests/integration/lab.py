@@ -43,6 +43,15 @@ def wait_until(condition, what, seconds=30.0):
         time.sleep(min(0.05 + waited / 10, 0.5))  # most conditions start a program, which takes 40 ms of CPU time
 
 
+def end_wireguard(netns):
+    """Removes the devices of the tunnel, and so ends each wireguard-go."""
+    if glob.glob("/run/wireguard/skw%x-*" % (os.stat("/run/netns/" + netns).st_ino & 0xffffff)) or \
+            os.path.exists("/sys/module/wireguard"):
+        links = json.loads(subprocess.run(["ip", "-j", "-n", netns, "link"], capture_output=True, check=True).stdout)
+        for name in [link["ifname"] for link in links if link["ifname"].startswith("skw")]:
+            subprocess.run(["ip", "-n", netns, "link", "delete", name], check=False)
+
+
 class _UnixConnection(http.client.HTTPConnection):
     def __init__(self, path, timeout):
         super().__init__("localhost", timeout=timeout)
@@ -72,6 +81,7 @@ class Daemon:
         self.wrapper = []  # a command that runs the daemon, if it needs surroundings of its own
         self.process = None
         self.address = "127.0.0.1"
+        self.trusted_lan = None  # of a swarm that it founds; None: its nodes use the tunnel
 
     # ---- life ----
 
@@ -79,7 +89,7 @@ class Daemon:
         command = self.wrapper + ["nsenter", "--net=/run/netns/" + self.netns, self.program or binary("skeind"),
                                   "--data-root", self.data_root, "--exec-root", self.exec_root, "--cgroup-parent",
                                   self.cgroup] + self.flags
-        if self.program in (None, binary("skeind")):  # earlier releases lack the flag
+        if self.is_of_this_build():  # earlier releases lack the flag
             command += ["--plugin-dir", self.plugin_folder]
         self._log_from = os.path.getsize(self.log_path) if os.path.exists(self.log_path) else 0
         with open(self.log_path, "ab") as log:
@@ -87,6 +97,9 @@ class Daemon:
         if wait:
             wait_until(self.is_ready, lambda: "skeind is ready; its log:\n" + self.log())
         return self
+
+    def is_of_this_build(self):
+        return self.program in (None, binary("skeind"))
 
     def is_ready(self):
         if self.process.poll() is not None:
@@ -126,6 +139,7 @@ class Daemon:
         for path in glob.glob(self.exec_root + "/netns/*"):
             subprocess.run(["umount", "-l", path], check=False)
             os.unlink(path)
+        end_wireguard(self.netns)
         for words in ("ip link delete skgwbridge", "nft flush ruleset"):
             subprocess.run(["nsenter", "--net=/run/netns/" + self.netns] + words.split(), check=False)
 
@@ -144,6 +158,9 @@ class Daemon:
         if status is not None and done.returncode != status:
             raise AssertionError("docker %s: status %d\n%s%s\n--- skeind ---\n%s" % (
                 " ".join(arguments), done.returncode, done.stdout, done.stderr, self.log()[-4000:]))
+        founds = arguments[:2] == ("swarm", "init") and done.returncode == 0 and "--force-new-cluster" not in arguments
+        if founds and self.trusted_lan and self.is_of_this_build():
+            self.skein("setting", "set", "network.trusted-lan", self.trusted_lan)
         return done.stdout.strip()
 
     def skein(self, *arguments, status=0, typed=None):
@@ -298,10 +315,12 @@ class Lab:
     """Makes daemons and removes them. Use as a context, or call clean().
 
     daemon() is a machine by itself; host() one that shares a network with the other hosts of this lab: a switch in a
-    namespace of its own, where each host has `daemon.address` on eth0.
+    namespace of its own, where each host has `daemon.address` on eth0. Their swarm trusts that network, unless
+    `tunnel` is true.
     """
 
-    def __init__(self):
+    def __init__(self, tunnel=False):
+        self.tunnel = tunnel
         self.daemons = []
         self.namespaces = []
         self.switch = None
@@ -317,6 +336,7 @@ class Lab:
         daemon = self.daemon(name or "node%d" % number, flags, kind)
         daemon.flags += ["--hostname", daemon.name]
         daemon.address = "10.77.0.%d" % number
+        daemon.trusted_lan = None if self.tunnel else "10.77.0.0/24"
         daemon.port_on_switch = "p%d" % number
         self._plug_in(daemon.netns, daemon.port_on_switch, daemon.address)
         return daemon
@@ -371,6 +391,8 @@ class Lab:
         for daemon in self.daemons:
             daemon.clean()
         for netns in self.namespaces:
+            if os.path.exists("/run/netns/" + netns):
+                end_wireguard(netns)
             subprocess.run(["ip", "netns", "del", netns], check=False)
         assert not lost, "a line of the log of %s has a wrong format" % lost
 

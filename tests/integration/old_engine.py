@@ -45,6 +45,9 @@ class DockerDaemon(Daemon):
             wait_until(self._answers, lambda: "dockerd is ready; its log:\n" + self.log(), 60)
         return self
 
+    def is_of_this_build(self):
+        return False
+
     def _answers(self):
         if self.process.poll() is not None:
             raise AssertionError("dockerd ended:\n" + self.log())

@@ -10,7 +10,7 @@ from typing import Any
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "integration"))
 import shell_image  # noqa: E402  pylint: disable=wrong-import-position
 from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-import-position
-from log_level_test import unpacked  # noqa: E402  pylint: disable=wrong-import-position
+from log_level_test import lead_beside, unpacked  # noqa: E402  pylint: disable=wrong-import-position
 
 
 def configs(node: Any) -> dict[str, str]:
@@ -21,7 +21,7 @@ def configs(node: Any) -> dict[str, str]:
 
 class MixedCluster(unittest.TestCase):
     def form(self, *nodes: str) -> list[Any]:
-        """`nodes`: "old manager", "new worker" and so on. The first founds the cluster."""
+        """`nodes`: "old manager", "new worker" and so on. The first leads."""
         lab = Lab()
         self.addCleanup(lab.clean)
         hosts = [lab.host() for _ in nodes]
@@ -29,10 +29,13 @@ class MixedCluster(unittest.TestCase):
         for host, words in zip(hosts, nodes):
             host.program = old if words.startswith("old") else None
             host.start()
-            if host is hosts[0]:
-                host.docker("swarm", "init", "--advertise-addr", host.address)
-            else:
-                host.join(hosts[0], words.split()[1])
+        founders = 2 if nodes[:2] == ("new manager", "old manager") else 1
+        if founders == 2:
+            lead_beside(hosts[0], hosts[1])
+        else:
+            hosts[0].docker("swarm", "init", "--advertise-addr", hosts[0].address)
+        for host, words in zip(hosts[founders:], nodes[founders:]):
+            host.join(hosts[0], words.split()[1])
         wait_until(lambda: [row[0] for row in hosts[0].nodes().values()] == ["Ready"] * len(nodes), hosts[0].nodes)
         return hosts
 
@@ -59,8 +62,12 @@ class JournalTest(MixedCluster):
         for node in (new, second):
             self.write(node)
         self.wait_for_all_configs(new, second, third.start())  # the third catches up from the leader's journal
+
+        def terms() -> int:
+            return int((second.log() + third.log()).count("leader: term started"))
+        before = terms()
         new.kill()
-        wait_until(lambda: "leader: term started" in second.log() + third.log(), second.log)
+        wait_until(lambda: terms() > before, second.log)
         self.write(second)
         self.wait_for_all_configs(new.start(), third)
         self.write(new)

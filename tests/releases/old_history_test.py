@@ -8,7 +8,7 @@ import unittest
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "integration"))
 from lab import Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-import-position
-from log_level_test import TOO_OLD, unpacked  # noqa: E402  pylint: disable=wrong-import-position
+from log_level_test import TOO_OLD, lead_beside, unpacked  # noqa: E402  pylint: disable=wrong-import-position
 
 SEGMENT = 4096
 
@@ -41,9 +41,8 @@ class OldHistoryTest(unittest.TestCase):
 
     def test_an_old_manager_agrees_on_a_log_with_fingerprints(self) -> None:
         new = self.lab.host().start()
-        new.docker("swarm", "init", "--advertise-addr", new.address)
         self.old.program = unpacked("skeind", self.old.home)
-        self.old.start().join(new, "manager")
+        lead_beside(new, self.old.start())
         for host in (new, self.old):
             host.docker("load", "-i", binary("whoami.tar"))
         wait_until(lambda: new.nodes()[self.old.name][2] == "Reachable", new.nodes)

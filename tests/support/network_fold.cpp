@@ -43,6 +43,7 @@ void take_changes(NetworkState& state, const NetworkChanges& changes) {
   fold_list(*state.mutable_networks(), changes.networks(), changes.networks_gone());
   fold_list(*state.mutable_services(), changes.services(), changes.services_gone());
   fold_list(*state.mutable_tasks(), changes.tasks(), changes.tasks_gone());
+  if (changes.has_trust()) *state.mutable_trust() = changes.trust();
   if (!changes.keys().empty()) *state.mutable_keys() = changes.keys();
 }
 

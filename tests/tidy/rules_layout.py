@@ -58,12 +58,12 @@ INCLUDE_TABLE = [
     (["actors"], ACTORS + ["actors/agent", "actors/engine", "actors/manager"]),
 
     (["netmesh/base"], BASE),
-    (NET_PLAN, WIRE + NET_PLAN + ["actors/plan/network", "actors/ports"]),
+    (NET_PLAN, DOMAIN + NET_PLAN + ["actors/plan/network", "actors/ports"]),
     (["netmesh/dns"], WIRE + NET_PLAN + ["actors/ports", "netmesh/base"]),
     (["netmesh/relay"], WIRE + NET_PLAN + ["netmesh/base"]),
     (["netmesh/proxy"], WIRE + NET_PLAN + ["netmesh/dns", "netmesh/relay"]),
-    (["netmesh/kernel"], WIRE + NET_PLAN + ["actors/plan/network", "actors/ports", "netmesh/dns", "netmesh/proxy",
-                                            "netmesh/relay"]),
+    (["netmesh/kernel"], WIRE + NET_PLAN + ["actors/plan/network", "actors/ports", "netmesh/base", "netmesh/dns",
+                                            "netmesh/proxy", "netmesh/relay"]),
 
     (["runtime/attempts", "runtime/grpc", "runtime/input", "runtime/plugins", "runtime/system/http",
       "runtime/template"], RUNTIME),
@@ -85,8 +85,8 @@ INCLUDE_TABLE = [
     (["runtime/proof"], PEERS),
     (VOLUMES, PEERS + CONTAINERS + VOLUMES + ["runtime/attempts", "runtime/grpc"]),
     (["runtime/swarm"], PEERS + IMAGES + CONTAINERS + VOLUMES + [
-        "actors", "actors/manager", "actors/plan/node", "runtime/acme", "runtime/api", "runtime/proof",
-        "runtime/query"]),
+        "actors", "actors/manager", "actors/plan/network", "actors/plan/node", "runtime/acme", "runtime/api",
+        "runtime/proof", "runtime/query"]),
     (["runtime/query"], RUNTIME + EVENTS + ["actors/ports"]),
     (API, FRONT_END + ["runtime/build", "runtime/identity"]),
     (HISTORY, RUNTIME + EVENTS + API + HISTORY + [

@@ -34,7 +34,7 @@ TEST(Doctor, TellsANarrowPathFromOneThatNobodyAnswersOn) {
   const auto findings = diagnose(facts);
   ASSERT_EQ(findings.size(), 1U);
   EXPECT_EQ(findings[0].what, "packets of 1500 bytes do not fit on the way to c (10.0.0.3)");
-  EXPECT_TRUE(findings[0].mend.ends_with("com.docker.network.driver.mtu=1400")) << findings[0].mend;
+  EXPECT_TRUE(findings[0].mend.ends_with("network.mtu 1400")) << findings[0].mend;
 }
 
 TEST(Doctor, ReadsWhichFirewallsDropForwardedPackets) {

@@ -13,6 +13,7 @@ set(skein_release_tests
     netmesh_in_guest package_test machine_host_test real_firewalls_test automation_test database_test
     real_volume_plugins_test javascript_clients_test s3_backup_test power_cut_test guest_pools_test
     archive_test debian_13_test traefik_update_test confinement_in_guest newer_haproxy_test first_application_test
+    tunnel_in_guest
     # `skein machine`, of which machine_test stays in the plain check
     machine_tour_test machine_ecs_test tools_skein_ecs_driver_test
     # hundreds of builds, compared with those of dockerd

@@ -33,6 +33,7 @@
 
 #include "actors/agent/session_actor.h"
 #include "actors/base/caf_system.h"
+#include "events/store/log_level.h"
 #include "runtime/identity/node_identity.h"
 #include "runtime/swarm/node_file.h"
 #include "runtime/swarm/swarm_bootstrap.h"
@@ -184,6 +185,7 @@ class Workers {
   static NodeDescription description_of(int number) {
     NodeDescription description;
     description.set_hostname(fmt::format("simulated{}", number));
+    description.set_log_level(kLogLevel);
     return description;
   }
 

@@ -21,8 +21,12 @@ Containers keep running while the daemon is stopped or replaced.
 
 This package contains the daemon skeind and the client skein.")
 set(CPACK_DEBIAN_SKEIN_PACKAGE_DEPENDS
-    "crun, conmon, catatonit | tini, nftables, iproute2, procps, passwd, init-system-helpers (>= 1.54)")
-set(CPACK_DEBIAN_SKEIN_PACKAGE_RECOMMENDS "ca-certificates, curl, btrfs-progs, rsync, restic")  # curl: for the tour
+    "crun, conmon, catatonit | tini, nftables, iproute2, procps, wireguard-tools, passwd, \
+init-system-helpers (>= 1.54)")
+set(CPACK_DEBIAN_SKEIN_PACKAGE_RECOMMENDS
+    "ca-certificates, curl, btrfs-progs, rsync, restic, wireguard-go")  # curl: for the tour
+# wireguard-tools recommends this name. For a machine with a kernel of its own, apt would install one of Debian's.
+set(CPACK_DEBIAN_SKEIN_PACKAGE_PROVIDES wireguard-modules)
 pkg_check_modules(nats QUIET libnats)
 string(REGEX MATCH "^[0-9]+\\.[0-9]+" nats_abi "${nats_VERSION}")
 set(CPACK_DEBIAN_SKEIN_PACKAGE_SUGGESTS

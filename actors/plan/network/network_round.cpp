@@ -73,7 +73,8 @@ class NetworkUpdates::Round {
       const List& list = news(id);
       for (const KnownNode* node : members) news_of_[node].push_back(&list);
     }
-    if (!updates_.new_nodes_.empty() || updates_.restless_networks_.contains(updates_.ingress_id_))
+    if (!updates_.new_nodes_.empty() || updates_.has_new_trust_ ||
+        updates_.restless_networks_.contains(updates_.ingress_id_))
       for (const auto& [id, node] : updates_.nodes_) news_of_.try_emplace(&node);
     std::vector<const KnownNode*> nodes;
     for (const auto& [node, lists] : news_of_)
@@ -185,12 +186,14 @@ class NetworkUpdates::Round {
 
   const Pieces& all_nodes() {
     if (!all_nodes_.empty()) return all_nodes_;
+    if (!updates_.trust_.empty()) all_nodes_.push_back(bytes_.add(updates_.trust_));
     for (const auto& [id, node] : updates_.nodes_) all_nodes_.push_back(bytes_.add(node.encoded));
     return all_nodes_;
   }
 
   const Pieces& changed_nodes() {
     if (!changed_nodes_.empty()) return changed_nodes_;
+    if (updates_.has_new_trust_) changed_nodes_.push_back(bytes_.add(updates_.trust_));
     for (const std::string& id : updates_.new_nodes_) {
       const auto node = updates_.nodes_.find(id);
       changed_nodes_.push_back(node != updates_.nodes_.end()
@@ -308,6 +311,7 @@ std::vector<NetworkTelling> NetworkUpdates::take(std::size_t part_bytes) {
     node.interest.turned.clear();
   }
   new_nodes_.clear();
+  has_new_trust_ = false;
   for (const std::string& id : std::exchange(restless_networks_, {})) {
     KnownNetwork& network = networks_.at(id);
     network.news = {};

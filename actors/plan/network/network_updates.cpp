@@ -5,9 +5,11 @@
 #include <algorithm>
 
 #include "actors/plan/network/attachments.h"
+#include "events/base/ascii.h"
 #include "events/domain/network.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/task_state.h"
+#include "events/domain/tunnel.h"
 
 namespace skein::plan {
 namespace {
@@ -19,6 +21,14 @@ std::string without_port(const std::string& addr) {
 
 bool has_addresses(const Task& task) {
   return std::ranges::any_of(task.networks(), [](const TaskNetwork& network) { return !network.addresses().empty(); });
+}
+
+MeshNode::Relay relay_rank(const Node& node) {
+  const std::set<std::string> yes{"true", "yes", "on", "1"};
+  const auto label = std::ranges::find(node.spec().labels(), tunnel::kRelayLabel, &Label::key);
+  if (label != node.spec().labels().end())
+    return yes.contains(lower_case(label->value())) ? MeshNode::BY_LABEL : MeshNode::NO;
+  return node.role() == MANAGER ? MeshNode::AS_MANAGER : MeshNode::NO;
 }
 
 std::string encoded_service(const Service& service) {
@@ -135,6 +145,15 @@ Result<std::vector<TaskNetwork>> NetworkUpdates::attachable(
 
 // ---- what the log says ---------------------------------------------------------------------------------------------
 
+void NetworkUpdates::set_trust(const MeshTrust& trust) {
+  NetworkChanges one;
+  *one.mutable_trust() = trust;
+  if (std::string encoded = one.SerializeAsString(); encoded != trust_) {
+    trust_ = std::move(encoded);
+    has_new_trust_ = true;
+  }
+}
+
 void NetworkUpdates::keys_are(std::vector<NetworkKey> keys) {
   keys_ = std::move(keys);
   for (const auto& [id, network] : networks_)
@@ -151,6 +170,12 @@ void NetworkUpdates::set_node(const Node& node) {
   shown.set_id(node.id());
   shown.set_addr(without_port(node.status().addr()));
   shown.set_ingress_address(node.ingress_address());
+  shown.set_is_behind_nat(node.description().is_behind_nat());
+  if (node.has_tunnel()) {
+    *shown.mutable_tunnel() = node.tunnel();
+    shown.set_tunnel_key(node.description().tunnel_key());
+    shown.set_relay(relay_rank(node));
+  }
   const bool down = node.status().state() == NodeStatus::DOWN;
   const bool silent = node.status().state() == NodeStatus::DISCONNECTED;
   const bool differs = down != known.down || silent != known.silent;
@@ -164,7 +189,8 @@ void NetworkUpdates::set_node(const Node& node) {
   std::string encoded = one.SerializeAsString();
   if (encoded == known.encoded) return;
   known.encoded = std::move(encoded);
-  (known.listens || !known.tasks.empty() ? new_nodes_ : joined_nodes_).insert(node.id());
+  const bool can_wait = known.tasks.empty() && (!known.listens || joined_nodes_.contains(node.id()));
+  (can_wait ? joined_nodes_ : new_nodes_).insert(node.id());
 }
 
 bool NetworkUpdates::is_held_elsewhere(const std::string& node_id, const std::string& id) const {

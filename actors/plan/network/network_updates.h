@@ -50,6 +50,7 @@ class NetworkUpdates {
   NetworkUpdates& operator=(const NetworkUpdates&) = delete;
 
   void set_cluster(const Cluster& cluster) { data_path_port_ = cluster.data_path_port(); }
+  void set_trust(const MeshTrust& trust);
   void keys_are(std::vector<NetworkKey> keys);  // of encrypted networks, newest first
   void set_node(const Node& node);
   void node_gone(const std::string& id);
@@ -167,6 +168,8 @@ class NetworkUpdates {
   bool is_encrypted(const std::string& network_id) const;
 
   std::uint32_t data_path_port_ = 0;
+  std::string trust_;  // encoded NetworkChanges; empty: there is nothing to say
+  bool has_new_trust_ = false;
   std::string ingress_id_;
   std::vector<NetworkKey> keys_;
   IndexedIdMap<KnownNode> nodes_;

@@ -57,7 +57,7 @@ void compare_lists(const RepeatedPtrField<Item>& before, const RepeatedPtrField<
 bool concerns_lists(const NetworkChanges& changes) {
   return !changes.nodes().empty() || !changes.nodes_gone().empty() || !changes.networks().empty() ||
          !changes.networks_gone().empty() || !changes.services().empty() || !changes.services_gone().empty() ||
-         !changes.keys().empty();
+         !changes.keys().empty() || changes.has_trust();
 }
 
 }  // namespace
@@ -104,6 +104,7 @@ void SwarmNetworks::take_lists(const NetworkChanges& changes) {
   take_list(*lists.mutable_networks(), changes.networks(), changes.networks_gone());
   take_list(*lists.mutable_services(), changes.services(), changes.services_gone());
   if (!changes.keys().empty()) *lists.mutable_keys() = changes.keys();
+  if (changes.has_trust()) *lists.mutable_trust() = changes.trust();
 }
 
 std::string SwarmNetworks::encoded_state() const {
@@ -122,6 +123,7 @@ std::string SwarmNetworks::encoded_changes_since(const SwarmNetworks& before) co
     compare_lists(before.nodes(), nodes(), *changes.mutable_nodes(), *changes.mutable_nodes_gone());
     compare_lists(before.networks(), networks(), *changes.mutable_networks(), *changes.mutable_networks_gone());
     compare_lists(before.services(), services(), *changes.mutable_services(), *changes.mutable_services_gone());
+    if (trust().SerializeAsString() != before.trust().SerializeAsString()) *changes.mutable_trust() = trust();
   }
   std::string bytes = changes.SerializeAsString();
   for (const auto& [old, task] : tasks_.changes_since(before.tasks_)) {

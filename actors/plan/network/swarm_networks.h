@@ -27,6 +27,7 @@ class SwarmNetworks {
   const auto& nodes() const { return lists_->nodes(); }
   const auto& networks() const { return lists_->networks(); }
   const auto& services() const { return lists_->services(); }
+  const MeshTrust& trust() const { return lists_->trust(); }
   const auto& keys() const { return lists_->keys(); }
   const MeshTaskTable& tasks() const { return tasks_; }
 

@@ -9,14 +9,14 @@ namespace {
 // Places on the ring that one node watches at most. When a term begins, few nodes have a session.
 constexpr std::size_t kRingReach = 8;
 
-bool in_ring(const WatchedNode& node) { return node.watches && !node.down && !node.addr.empty(); }
+bool in_ring(const WatchedNode& node) { return node.watches && !node.down; }
 
 }  // namespace
 
 std::string watch_address(const Node& node) {
   if (!node.manager().addr().empty()) return node.manager().addr();
   const std::string& addr = node.status().addr();
-  if (addr.empty()) return {};
+  if (addr.empty() || node.description().is_behind_nat()) return {};  // its router says nothing about it
   const auto colons = std::ranges::count(addr, ':');
   const std::string host = colons == 1 ? addr.substr(0, addr.find(':')) : addr;
   return (colons > 1 && addr.front() != '[' ? "[" + host + "]" : host) + ":2377";
@@ -49,7 +49,7 @@ std::vector<std::string> LivenessWatch::watched_by(const std::string& id) const 
   for (std::size_t left = ring_.size(); left > 1 && others < kWatchers && found.size() < kRingReach; --left) {
     if (at == ring_.begin()) at = ring_.end();
     --at;
-    if (*at == id) continue;
+    if (*at == id || nodes_.at(*at).addr.empty()) continue;
     found.push_back(*at);
     if (can_watch(*at)) ++others;
   }

@@ -30,6 +30,7 @@ struct NodeFile {
   bool founding = false;                       // the swarm is not founded yet: forget it if this is found at a start
   std::optional<RestoreNote> restore = {};
   std::string original_addr = {};  // after a restore at another address: of the machine that made the backup
+  bool is_behind_nat = false;      // as in NodeDescription
 };
 
 }  // namespace skein::plan

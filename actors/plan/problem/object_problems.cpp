@@ -184,6 +184,7 @@ std::vector<Problem> find_surveyed_problems(const View& view, const ProblemSurve
   for (const ProblemSurvey::Warning& warning : survey.warnings) add_manager_warning(view, warning, found);
   add_volume_problems(view, survey.volumes, now, found);
   add_route_problems(view, survey.routes, found);
+  found.append_range(survey.paths.problems());
   add_certificate_problems(view, now, found);
   add_token_problems(view, now, found);
   return found;

@@ -8,6 +8,7 @@
 #include "actors/ports/gateway.h"
 #include "events/proto/problems.pb.h"
 #include "events/proto/routes.pb.h"
+#include "events/proto/tunnel.pb.h"
 #include "events/views/view.h"
 
 namespace skein::plan {
@@ -31,6 +32,7 @@ struct ProblemSurvey {
     std::string node_id, code, why;
   };
   std::vector<Warning> warnings = {};
+  PathStatus paths = {};
 };
 std::vector<Problem> find_surveyed_problems(const View& view, const ProblemSurvey& survey, WallTime now);
 

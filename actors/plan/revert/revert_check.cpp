@@ -152,9 +152,6 @@ Result<void> RevertTrial::remove_service(const RevertStep& step) {
 Result<void> RevertTrial::create_network(const RevertStep& step) {
   const CreateNetwork& command = step.command().create_network();
   if (state_.networks.contains(step.name())) return name_is_taken();
-  const auto lacks_esp = [](const auto& entry) { return entry.second->description().lacks_esp(); };
-  if (network::is_encrypted(command.spec()) && !state_.nodes.empty() && std::ranges::all_of(state_.nodes, lacks_esp))
-    return cannot("no node's kernel can encrypt overlay networks");
   network::NetworkFacts facts;
   facts.ingress_id = ingress_ ? ingress_->id() : std::string{};
   facts.default_pool.assign(state_.cluster->default_addr_pool().begin(), state_.cluster->default_addr_pool().end());

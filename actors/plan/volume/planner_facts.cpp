@@ -4,6 +4,7 @@
 
 #include "events/domain/service.h"
 #include "events/domain/slot_mounts.h"
+#include "events/domain/tunnel.h"
 #include "events/views/event_targets.h"
 
 namespace skein::plan {
@@ -120,7 +121,7 @@ bool VolumeFacts::is_manager(const std::string& node_id) const {
 
 std::string VolumeFacts::host_of(const std::string& node_id) const {
   const Node* node = placer.node(node_id);
-  return node == nullptr ? "" : node->status().addr();
+  return node == nullptr ? "" : tunnel::host_of(cluster->spec(), *node);
 }
 
 bool VolumeFacts::is_ready(const std::string& node_id) const {

@@ -29,6 +29,7 @@ IptablesRules own_rules(const WantedFilter& wanted) {
   for (const std::string& bridge : wanted.bridges)
     if (is_plain_name(bridge)) accept(bridge);
   accept(std::string{kDemoLinkPrefix} + "+");
+  if (wanted.has_tunnel) rules.push_back(fmt::format("-i {0}+ -o {0}+ -j ACCEPT", kTunnelLinkPrefix));
   if (wanted.accepts_bridged) rules.emplace_back("-m physdev --physdev-is-bridged -j ACCEPT");
   return rules;
 }
@@ -68,6 +69,12 @@ std::string jump_edits(IptablesRules rules, bool with_user_chain) {
   return edits + fmt::format("-I FORWARD {} {}\n", position + 1, kOwnJump);
 }
 
+std::string tunnel_input_edit(const std::string& listing, bool has_tunnel) {
+  const std::string rule = fmt::format("-i {}+ -j ACCEPT", kTunnelLinkPrefix);
+  if (std::ranges::contains(rules_in(listing, "INPUT"), rule) == has_tunnel) return {};
+  return fmt::format("{} {}\n", has_tunnel ? "-I INPUT 1" : "-D INPUT", rule);
+}
+
 std::string chain_removal(const std::string& listing, const char* chain) {
   if (!has_chain(listing, chain)) return {};
   std::string edits;
@@ -103,6 +110,7 @@ std::string filter_edits(const std::string& listing, const WantedFilter& wanted)
     edits += fmt::format(":{} - [0:0]\n", kOwnChain);  // creates or empties it
     for (const std::string& rule : rules) edits += fmt::format("-A {} {}\n", kOwnChain, rule);
   }
+  edits += tunnel_input_edit(listing, wanted.has_tunnel);
   const bool is_there = has_user_chain(listing);
   if (!is_there && wanted.creates_user_chain) edits += fmt::format("-N {}\n", kUserChain);
   return transaction(edits + jump_edits(rules_in(listing, "FORWARD"), is_there || wanted.creates_user_chain));
@@ -110,7 +118,8 @@ std::string filter_edits(const std::string& listing, const WantedFilter& wanted)
 
 std::string filter_removal(const std::string& listing) {
   const bool keeps_user_chain = !rules_in(listing, kUserChain).empty() || has_chain(listing, "DOCKER");
-  return transaction(chain_removal(listing, kOwnChain) + (keeps_user_chain ? "" : chain_removal(listing, kUserChain)));
+  return transaction(tunnel_input_edit(listing, false) + chain_removal(listing, kOwnChain) +
+                     (keeps_user_chain ? "" : chain_removal(listing, kUserChain)));
 }
 
 std::string accept_policy_edit() { return transaction(":FORWARD ACCEPT [0:0]\n"); }

@@ -19,6 +19,7 @@ struct WantedFilter {
   bool sets_drop_policy = false;
   bool accepts_bridged = false;  // packets within other programs' bridges, which br_netfilter shows to FORWARD
   bool creates_user_chain = true;
+  bool has_tunnel = false;  // INPUT then accepts it first, because the table `skein` filters it
 };
 
 bool has_user_chain(const std::string& listing);

@@ -142,8 +142,8 @@ void EventNarrator::State::node(const Event& event, const RecordHead& head) {
   const bool is_detail = event.has_node_status_changed() &&
                          (before.status().early() || before.status().state() == NodeStatus::DISCONNECTED ||
                           state.status().state() == NodeStatus::DISCONNECTED);
-  const bool for_users =
-      !is_detail && !event.has_node_described() && !event.has_node_addressed() && !event.has_node_container_attached();
+  const bool for_users = !is_detail && !event.has_node_described() && !event.has_node_addressed() &&
+                         !event.has_node_tunnel_set() && !event.has_node_container_attached();
   if (for_users || changes.size() > 1) say("node", "update", event.id(), std::move(changes));
 }
 

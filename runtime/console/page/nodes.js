@@ -1,10 +1,10 @@
-// The list of nodes; and one node with its problems, charts, tasks and standalone containers.
-import { Facts, Fragment, Joined, Link, Quiet, State, Title, bytesText, h, useMemo, useUsage } from "./base.js";
+// The list of nodes; and one node with its problems, charts, tasks, paths and standalone containers.
+import { Facts, Fragment, Joined, Link, Quiet, State, Title, bytesText, h, useData, useMemo, useTick, useUsage } from "./base.js";
 import { Charts } from "./charts.js";
 import { NodeContainers } from "./containers.js";
 import { Problems } from "./problems.js";
 import { USAGE_COLUMNS } from "./services.js";
-import { List } from "./table.js";
+import { List, Table } from "./table.js";
 import { Tasks } from "./tasks.js";
 
 function labelText(node) { return Object.entries(node.labels || {}).map(([key, value]) => `${key}=${value}`).join(", "); }
@@ -21,6 +21,22 @@ const COLUMNS = [
   { name: "Labels", of: labelText, optional: true },
   { name: "Message", of: (row) => row.message || "", optional: true },
 ];
+
+const PATH_COLUMNS = [
+  { name: "To", of: (row) => row.to },
+  { name: "Path", of: (row) => row.path, narrow: true },
+  { name: "By", of: (row) => row.by },
+  { name: "Round trip", of: (row) => row.roundTrip, number: true },
+  { name: "MTU", of: (row) => row.mtu, number: true },
+  { name: "Traffic", of: (row) => row.traffic },
+];
+
+function Paths({ node }) {
+  const { data } = useData("data/paths", useTick(5));
+  const rows = (data?.paths || []).filter((path) => path.node === node.id).map((path, id) => ({ ...path, id }));
+  return h(Fragment, null, h("h2", null, "Paths to other nodes"), data?.note && h(Quiet, null, data.note),
+    rows.length > 0 && h(Table, { columns: PATH_COLUMNS, rows }));
+}
 
 export function Nodes({ cluster, at, query }) {
   const { used } = useUsage(at);
@@ -46,5 +62,6 @@ export function Node({ cluster, status, at, id }) {
       } }),
       h(Charts, { node: node.id, cluster, at })),
     h("h2", null, "Tasks"), h(Tasks, { node: node.id, cluster, at }),
+    !at && cluster.nodes.length > 1 && h(Paths, { node }),
     !at && h(Fragment, null, h("h2", null, "Standalone containers"), h(NodeContainers, { node })));
 }

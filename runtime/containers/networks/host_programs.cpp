@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "events/base/files.h"
+#include "netmesh/kernel/wireguard.h"
 #include "netmesh/proxy/proxy_process.h"
 #include "runtime/system/process.h"
 
@@ -34,16 +35,25 @@ Result<std::string> run_with_input(const std::string& name, ProcessSpec process,
                                           said.substr(0, said.find_last_not_of('\n') + 1))};
 }
 
+// Empty: it is not installed.
+std::string host_program_path(const std::string& name) {
+  if (std::string path = find_program(name); !path.empty()) return path;
+  return ::access(("/usr/sbin/" + name).c_str(), X_OK) == 0 ? "/usr/sbin/" + name : "";
+}
+
 }  // namespace
 
 Result<std::string> run_host_program(const std::vector<std::string>& words, const std::string& input) {
   ProcessSpec process;
   process.argv = words;
-  std::string& program = process.argv.front();
-  program = find_program(words.front());
-  if (program.empty()) program = "/usr/sbin/" + words.front();
-  if (::access(program.c_str(), X_OK) != 0) return Refusal{Errc::not_found, words.front() + " is not installed"};
+  process.argv.front() = host_program_path(words.front());
+  if (process.argv.front().empty()) return Refusal{Errc::not_found, words.front() + " is not installed"};
   return run_with_input(words.front(), std::move(process), input);
+}
+
+bool has_wireguard() {
+  return !host_program_path("wg").empty() &&
+         ((!host_program_path("wireguard-go").empty() && path_exists("/dev/net/tun")) || mesh::has_kernel_wireguard());
 }
 
 Result<void> start_network_proxy(const std::string& folder, const std::string& resolv_conf) {

@@ -1,4 +1,5 @@
-// The programs that the node's networking starts: iptables, and the network proxy. Threads: any; the calls block.
+// The programs that the node's networking starts: iptables, WireGuard's, and the network proxy.
+// Threads: any; the calls block.
 #pragma once
 #include <string>
 #include <vector>
@@ -9,6 +10,8 @@ namespace skein {
 
 // Runs a program of PATH or of /usr/sbin, and returns its output. Errc::not_found: it is not installed.
 Result<std::string> run_host_program(const std::vector<std::string>& words, const std::string& input);
+
+bool has_wireguard();  // `wg`, and the kernel's WireGuard or wireguard-go
 
 inline constexpr char kNetworkProxyWord[] = "network-proxy";
 

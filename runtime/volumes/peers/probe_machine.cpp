@@ -41,29 +41,54 @@ MachineAnswer answer_of_error(int error) {
   return is_local ? MachineAnswer::unknown : MachineAnswer::silent;
 }
 
-}  // namespace
+struct MachineQuestion {
+  UniqueFd fd;
+  int error = ENOMEM;  // of connect()
 
-MachineAnswer probe_machine(const std::string& host, std::chrono::nanoseconds timeout, int port) {
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  MachineAnswer answer() const {
+    return fd && has_icmp_error(fd.get()) ? MachineAnswer::silent : answer_of_error(error);
+  }
+};
+
+MachineQuestion ask_machine(const std::string& host, int port) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   hints.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV;
   addrinfo* found = nullptr;
-  if (::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found) != 0) return MachineAnswer::unknown;
+  if (::getaddrinfo(host.c_str(), std::to_string(port).c_str(), &hints, &found) != 0) return {};
   const HostAddresses to{found};
-  const UniqueFd fd = probing_socket(*to);
-  if (!fd) return MachineAnswer::unknown;
-  int error = ::connect(fd.get(), to->ai_addr, to->ai_addrlen) == 0 ? 0 : errno;
-  while (error == EINPROGRESS) {
+  MachineQuestion question{probing_socket(*to)};
+  if (question.fd) question.error = ::connect(question.fd.get(), to->ai_addr, to->ai_addrlen) == 0 ? 0 : errno;
+  return question;
+}
+
+}  // namespace
+
+MachineAnswer probe_machine(const std::vector<std::string>& hosts, std::chrono::nanoseconds timeout, int port) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  std::vector<MachineQuestion> open;
+  open.reserve(hosts.size());
+  for (const std::string& host : hosts) open.push_back(ask_machine(host, port));
+  MachineAnswer so_far = MachineAnswer::silent;
+  while (true) {
+    std::vector<pollfd> waits;
+    for (const MachineQuestion& one : open) {
+      const MachineAnswer answer = one.error == EINPROGRESS ? MachineAnswer::silent : one.answer();
+      if (answer == MachineAnswer::answers) return answer;
+      if (answer == MachineAnswer::unknown) so_far = answer;
+      if (one.error == EINPROGRESS) waits.push_back({one.fd.get(), POLLOUT, 0});
+    }
+    std::erase_if(open, [](const MachineQuestion& one) { return one.error != EINPROGRESS; });
+    if (open.empty()) return so_far;
     const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
-    pollfd waits{fd.get(), POLLOUT, 0};
-    const int ready = ::poll(&waits, 1, left.count() > 0 ? static_cast<int>(left.count()) : 0);
+    const int ready = ::poll(waits.data(), waits.size(), left.count() > 0 ? static_cast<int>(left.count()) : 0);
     if (ready < 0 && errno == EINTR) continue;
-    if (ready <= 0) return ready == 0 ? MachineAnswer::silent : MachineAnswer::unknown;
-    socklen_t size = sizeof error;
-    if (::getsockopt(fd.get(), SOL_SOCKET, SO_ERROR, &error, &size) != 0) return MachineAnswer::unknown;
+    if (ready <= 0) return ready == 0 ? so_far : MachineAnswer::unknown;
+    for (std::size_t i = 0; i < open.size(); ++i)
+      if (socklen_t size = sizeof(int);
+          waits[i].revents != 0 && ::getsockopt(waits[i].fd, SOL_SOCKET, SO_ERROR, &open[i].error, &size) != 0)
+        return MachineAnswer::unknown;
   }
-  return has_icmp_error(fd.get()) ? MachineAnswer::silent : answer_of_error(error);
 }
 
 }  // namespace skein

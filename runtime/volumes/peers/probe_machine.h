@@ -2,14 +2,16 @@
 #pragma once
 #include <chrono>
 #include <string>
+#include <vector>
 
 #include "actors/ports/volume_store.h"
 #include "runtime/volumes/peers/transfer_program.h"
 
 namespace skein {
 
-// `host` is an IP address. answers: the connection was accepted or reset. silent: no answer in time, no route, or a
-// refusal by ICMP, which a firewall may send. unknown: this machine lacks the resources to ask.
-MachineAnswer probe_machine(const std::string& host, std::chrono::nanoseconds timeout, int port = kVolumePort);
+// `hosts` are its IP addresses. answers: one connection was accepted or reset. silent: no answer in time, no route, or
+// a refusal by ICMP, which a firewall may send. unknown: this machine lacks the resources to ask.
+MachineAnswer probe_machine(const std::vector<std::string>& hosts, std::chrono::nanoseconds timeout,
+                            int port = kVolumePort);
 
 }  // namespace skein

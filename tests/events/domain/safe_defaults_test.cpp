@@ -64,6 +64,7 @@ TEST(UpgradedSettings, AreThoseOfANewCluster) {
   Cluster upgraded, founded;
   settings::set_recommended(*founded.mutable_spec());
   apply_settings(upgraded, settings::complete(upgraded, false));
+  set_by_user(upgraded, settings::kTrustedLan, "off");  // as the leader does once all paths work
   EXPECT_EQ(upgraded.spec().SerializeAsString(), founded.spec().SerializeAsString());
   EXPECT_TRUE(settings::complete(founded, false).empty());
 }

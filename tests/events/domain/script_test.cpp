@@ -10,6 +10,7 @@
 #include "events/domain/settings.h"
 #include "events/domain/task.h"
 #include "events/domain/task_state.h"
+#include "events/domain/tunnel.h"
 #include "events/domain/volume_homes.h"
 #include "tests/events/domain/subject.h"
 
@@ -39,6 +40,11 @@ Result<Decision> decide_node(const Node& state, const Block& block, const Decide
   facts.in_raft = block.one("in_raft", "no") == "yes";
   facts.quorum_without = block.one("quorum_without", "yes") == "yes";
   if (block.verb == "address") return node::address(state, block.argument);
+  if (block.verb == "tunnel") {
+    NodeTunnel given;
+    given.set_address(block.argument == "none" ? "" : block.argument);
+    return tunnel::assign(state, given);
+  }
   if (block.verb == "observe_role")
     return node::observe_role(state, block.one("role", "worker") == "manager" ? MANAGER : WORKER, block.argument);
   const Command command = command_of(block);

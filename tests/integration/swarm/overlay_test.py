@@ -229,6 +229,7 @@ class DataPathTest(unittest.TestCase):
             subprocess.run(["ip", "-n", host.netns, "addr", "add", address + "/24", "dev", "eth0"], check=True)
             host.docker("load", "-i", binary("whoami.tar"))
         one, two = hosts
+        one.trusted_lan = "10.78.0.0/24"
         one.docker("swarm", "init", "--advertise-addr", one.address, "--data-path-addr", data_path[0],
                    "--data-path-port", "7789")
         two.join(one, "worker", "--data-path-addr", data_path[1])

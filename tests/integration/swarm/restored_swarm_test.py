@@ -197,6 +197,7 @@ class RestoredSwarmTest(unittest.TestCase):
         wait_until(lambda: "snapshots are intact" in one.skein("log", "verify", "--deep", status=None), "it is erased")
 
     def test_a_rotation_replaces_a_damaged_join_token(self):
+        self.lab.tunnel = True  # a trusted LAN would make a payload that is smaller than the tokens
         (one,) = self.lab.swarm()
         one.skein("backup", os.path.join(one.home, "intact"))  # all is in the database then
         lmdb_file.flip_value_by_size(one.data_root + "/swarm/log/data.mdb", b"payloads", min)

@@ -124,7 +124,8 @@ Result<Printable> witnesses_of_claim(const Claim& claim, const std::string& orig
   return told;
 }
 
-int check(Session& session, const std::string& file, const Files& files, const std::vector<std::string>& witnesses) {
+int check_claim_file(Session& session, const std::string& file, const Files& files,
+                     const std::vector<std::string>& witnesses) {
   const Result<std::vector<NoteKey>> witness_keys = parse_witness_keys(witnesses);
   if (!witness_keys) return session.misuse("--witness: " + witness_keys.refusal().text);
   const Result<std::string> text = read_text_file(file == "-" ? "/dev/stdin" : file);
@@ -174,8 +175,9 @@ void add_proof_commands(CLI::App& log, Session& session) {
   check_command->add_option("--witness", *witnesses, "Public key of a witness that must have signed the claim's head")
       ->allow_extra_args(false)
       ->type_name("KEY");
-  check_command->callback(
-      [=, &session] { session.action = [=, &session] { return check(session, *file, *held, *witnesses); }; });
+  check_command->callback([=, &session] {
+    session.action = [=, &session] { return check_claim_file(session, *file, *held, *witnesses); };
+  });
 }
 
 }  // namespace skein::cli

@@ -10,6 +10,7 @@
 #include "tools/skein/commands/aggregate_commands.h"
 #include "tools/skein/commands/change_commands.h"
 #include "tools/skein/commands/list_command.h"
+#include "tools/skein/commands/path_command.h"
 #include "tools/skein/commands/prune_command.h"
 #include "tools/skein/format/inspect.h"
 #include "tools/skein/format/pretty.h"
@@ -60,6 +61,7 @@ void add_node_commands(CLI::App& app, Session& session) {
   add_ps(*node, session, true);
   add_inspect(*node, session, {control::NODES, node_json, pretty_nodes});
   add_node_change_commands(*node, session);
+  add_path_command(*node, session);
   add_node_remove_command(*node, session);
   add_node_readmit_command(*node, session);
 }

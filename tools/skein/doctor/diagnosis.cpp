@@ -28,9 +28,9 @@ void judge_kernel(const MachineFacts& facts, std::vector<Finding>& out) {
                    "modprobe vxlan, or use a kernel that has it"});
   if (!facts.has_ipvs)
     out.push_back({false, "the kernel has no IPVS", "connections are balanced by nftables, which works as well", ""});
-  if (!facts.has_esp)
-    out.push_back({false, "the kernel has no IPsec (ESP with AES-GCM)",
-                   "networks made with --opt encrypted do not work on this node", "modprobe esp4"});
+  if (!facts.has_wireguard)
+    out.push_back({false, "WireGuard is missing", "this machine can be in a cluster of several only in a trusted LAN",
+                   "apt install wireguard-tools; modprobe wireguard || apt install wireguard-go"});
   for (const std::string& name : facts.missing_controllers)
     out.push_back(
         {true, fmt::format("the kernel has no cgroup controller {}", name), "containers with such a limit do not start",
@@ -44,13 +44,13 @@ Finding firewall_finding(const OtherFirewalls& firewalls, bool drops_both_direct
     return {
         true, fmt::format("{} (chain {})", kDrops, chain), "",
         fmt::format(R"(on this machine: nft 'insert rule {0} iifname {1} accept; insert rule {0} oifname {1} accept')",
-                    chain, R"({ docker0, skgwbridge, "br-*" })")};
+                    chain, R"({ docker0, skgwbridge, "br-*", "skw*" })")};
   };
   if (!firewalls.dropping_chains.empty()) return of_chain(firewalls.dropping_chains.front());
   if (firewalls.has_firewalld)
     return {true, fmt::format("{} (firewalld)", kDrops), "",
             "on this machine: firewall-cmd --permanent --zone=trusted --add-interface=docker0 "
-            "--add-interface=skgwbridge --add-interface=br-+ && firewall-cmd --reload"};
+            "--add-interface=skgwbridge --add-interface=br-+ --add-interface=skw+ && firewall-cmd --reload"};
   if (firewalls.has_user_rules)  // that chain is there to restrict one direction
     return {drops_both_directions, "rules in DOCKER-USER drop forwarded packets", "",
             "if that is not intended, see iptables -S DOCKER-USER"};
@@ -130,8 +130,7 @@ void judge_packets(const PacketPath& packets, const std::string& to, std::vector
                  fmt::format("packets of 1500 bytes {} on the way to {}",
                              packets.state == PacketPath::State::lost ? "are lost" : "do not fit", to),
                  "connections between containers of both nodes hang as soon as they carry much",
-                 fmt::format("raise the MTU between the nodes, or create networks with --opt "
-                             "com.docker.network.driver.mtu={}",
+                 fmt::format("raise the MTU between the nodes, or: skein setting set network.mtu {}",
                              packets.mtu == 0 ? kLeastMtu : packets.mtu)});
 }
 
@@ -147,8 +146,9 @@ void judge_paths(const MachineFacts& facts, std::vector<Finding>& out) {
       out.push_back(
           {true, fmt::format("packets to port {}/udp are lost between this node and {}", facts.data_path_port, to),
            "containers on both nodes cannot reach each other, and published ports fail now and then",
-           fmt::format("on both nodes: iptables -I INPUT -p udp --dport {} -j ACCEPT  # or the same in your firewall",
-                       facts.data_path_port)});
+           fmt::format(
+               "on both nodes: iptables -I INPUT -p udp --dport {} -j ACCEPT  # in the tunnel: skein node paths",
+               facts.data_path_port)});
   }
 }
 

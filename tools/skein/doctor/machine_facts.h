@@ -53,7 +53,7 @@ struct NodeCertificate {
 };
 
 struct MachineFacts {
-  bool has_overlayfs = true, has_vxlan = true, has_ipvs = true, has_esp = true;
+  bool has_overlayfs = true, has_vxlan = true, has_ipvs = true, has_wireguard = true;
   std::vector<std::string> missing_controllers;  // cgroup controllers that limits of containers need: "memory"
   Forwarding forwarding;
   OtherFirewalls firewalls;

@@ -133,9 +133,8 @@ MachineFacts read_machine(const std::string& data_root) {
   facts.has_overlayfs = works("modprobe -q overlay; grep -qw overlay /proc/filesystems");
   facts.has_vxlan = works("unshare --net ip link add skein0 type vxlan id 1 dstport 4789 2>/dev/null");
   facts.has_ipvs = works("modprobe -q ip_vs; test -e /proc/net/ip_vs");
-  facts.has_esp = works(
-      "unshare --net ip xfrm state add src 127.0.0.1 dst 127.0.0.1 proto esp spi 256 mode transport aead "
-      "'rfc4106(gcm(aes))' 0x0102030405060708090a0b0c0d0e0f1011121314 128 2>/dev/null");
+  facts.has_wireguard = works(
+      "command -v wg && { command -v wireguard-go || unshare --net ip link add skein0 type wireguard 2>/dev/null; }");
   facts.missing_controllers = missing_controllers(
       program_output("cat /sys/fs/cgroup/cgroup.controllers 2>/dev/null; awk '$4 == 1 {print $1}' /proc/cgroups"));
   facts.firewalls = other_firewalls(program_output("nft -j list chains 2>/dev/null"));

@@ -1,4 +1,4 @@
-// Reads what a machine can do, by trying it: links and IPsec states are made in a network namespace that ends at once.
+// Reads what a machine can do, by trying it: links are made in a network namespace that ends at once.
 //
 // Needs root. Writes a small file in `data_root` and removes it. Blocks, less than a second.
 #pragma once

@@ -195,14 +195,14 @@ TEST_F(VolumePeersTest, AServerThatStopsEndsItsTransfers) {
 
 TEST_F(VolumePeersTest, AProbeIsAnsweredWithOrWithoutAServer) {
   const int port = server->port();
-  EXPECT_EQ(probe_machine(loopback(), 30s, port), MachineAnswer::answers);
+  EXPECT_EQ(probe_machine({loopback()}, 30s, port), MachineAnswer::answers);
   server.reset();
-  EXPECT_EQ(probe_machine(loopback(), 30s, port), MachineAnswer::answers);
+  EXPECT_EQ(probe_machine({loopback()}, 30s, port), MachineAnswer::answers);
   rlimit before{};
   ::getrlimit(RLIMIT_NOFILE, &before);
   const rlimit none{0, before.rlim_max};
   ::setrlimit(RLIMIT_NOFILE, &none);
-  const MachineAnswer without_descriptors = probe_machine(loopback(), 30s, port);
+  const MachineAnswer without_descriptors = probe_machine({loopback()}, 30s, port);
   ::setrlimit(RLIMIT_NOFILE, &before);
   EXPECT_EQ(without_descriptors, MachineAnswer::unknown);
 }
@@ -214,7 +214,7 @@ TEST(ProbeMachineTest, FirewallsAndLinksThatAreDownAreSilence) {
     const auto expect_after = [](const std::string& script, MachineAnswer answer) {
       ASSERT_EQ(*run(shell(script, Joined::both).process), 0) << script;
       for (const char* host : {"127.0.0.1", "::1"})
-        EXPECT_EQ(probe_machine(host, answer == MachineAnswer::answers ? 30s : 200ms), answer) << host << script;
+        EXPECT_EQ(probe_machine({host}, answer == MachineAnswer::answers ? 30s : 200ms), answer) << host << script;
     };
     expect_after("true", MachineAnswer::silent);
     expect_after("ip link set lo up", MachineAnswer::answers);
