@@ -26,7 +26,7 @@ init-system-helpers (>= 1.54)")
 set(CPACK_DEBIAN_SKEIN_PACKAGE_RECOMMENDS
     "ca-certificates, curl, btrfs-progs, rsync, restic, wireguard-go")  # curl: for the tour
 # wireguard-tools recommends this name. For a machine with a kernel of its own, apt would install one of Debian's.
-set(CPACK_DEBIAN_SKEIN_PACKAGE_PROVIDES wireguard-modules)
+set(CPACK_DEBIAN_SKEIN_PACKAGE_PROVIDES "wireguard-modules (= 1.0.0)")
 pkg_check_modules(nats QUIET libnats)
 string(REGEX MATCH "^[0-9]+\\.[0-9]+" nats_abi "${nats_VERSION}")
 set(CPACK_DEBIAN_SKEIN_PACKAGE_SUGGESTS
