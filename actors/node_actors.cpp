@@ -71,6 +71,10 @@ void NodeActors::start_mesh(MeshParts parts) {
     if (args.node_id.empty()) args.on_nodes({}, std::make_shared<const SwarmNetworks>());  // it may have been left
   }
   on_own_thread([&] { shared_->mesh = spawn_mesh(shared_->system, std::move(args)); });
+  if (shared_->tunnel)
+    caf::anon_send(shared_->tunnel, ReportDeadPathsTo{[mesh = shared_->mesh](std::set<std::string> node_ids) {
+                     caf::anon_send(mesh, MeshDeadPaths{std::move(node_ids)});
+                   }});
 }
 
 void NodeActors::stop_mesh() {

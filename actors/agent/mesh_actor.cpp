@@ -38,6 +38,7 @@ struct MeshState {
   std::shared_ptr<const SwarmNetworks> networks;  // null: not heard yet
   SwarmNetworks::Changes changes;                 // not folded yet
   std::uint64_t true_to = 0;                      // index of the log that on_true_to has heard
+  std::set<std::string> dead_paths;
   std::uint64_t generation = 0;
   std::vector<WaitingSandbox> waiting;
   std::vector<std::string> problems;        // said already
@@ -201,6 +202,7 @@ void apply(MeshSelf self) {
   for (const auto& [task, sandbox] : state.wanted) wanted.sandboxes.push_back(sandbox);
   wanted.state = state.networks;
   wanted.node_id = state.args.node_id;
+  wanted.dead_paths = state.dead_paths;
   const auto began = self->clock().now();
   const Result<NetworkSeen> seen = state.args.plane->apply(wanted);
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(self->clock().now() - began);
@@ -260,6 +262,10 @@ MeshActor::behavior_type mesh(MeshSelf self, const MeshArgs& args) {
       [self](const MeshAttachStandalone& message) { attach_standalone(self, message); },
       [self](const MeshSync& message) { wait_for_kernel(self, message); },
       [self](const MeshSwarm& message) { change_swarm(self, message); },
+      [self](const MeshDeadPaths& message) {
+        self->state.dead_paths = message.node_ids;
+        want(self);
+      },
   };
 }
 

@@ -8,6 +8,7 @@
 //              MeshDetach    from a runner, or for a standalone container: its sandbox goes
 //              MeshSync      from a thread that waits for the kernel
 //              MeshSwarm     the tasks' sandboxes and the swarm's networks are replaced
+//              MeshDeadPaths from the tunnel actor: the nodes whose tasks get no new connections from here
 //              NetworkChangesFor  from the session: the swarm's networks, as the leader tells of them; folded when the
 //                            kernel is made true to them, so that many changes cost as much as one
 //              MeshApply     from itself: wants have gathered (or it is time to look again), make the kernel true

@@ -22,6 +22,8 @@ struct TunnelState {
   std::shared_ptr<const SwarmNetworks> networks;
   OwnPathsTaker session;
   std::shared_ptr<const PathReport> report;  // the last one
+  std::function<void(std::set<std::string>)> take_dead_paths;
+  std::set<std::string> dead_paths;  // that it was given
   std::string error;
   bool is_ticking = false;
 };
@@ -41,11 +43,19 @@ void report_own_paths(TunnelSelf self) {
   if (self->state.session && self->state.report) self->send(self->state.session, OwnPaths{self->state.report});
 }
 
+void report_dead_paths(TunnelState& state, const PathReport& report) {
+  std::set<std::string> dead;
+  for (const TunnelPath& path : report.paths())
+    if (path.state() == TunnelPath::DEAD) dead.insert(path.node_id());
+  if (state.take_dead_paths && std::exchange(state.dead_paths, dead) != dead) state.take_dead_paths(std::move(dead));
+}
+
 void tick_tunnel(TunnelSelf self) {
   TunnelState& state = self->state;
   state.paths.tick(tunnel_time_ns(self));
   pass_to_tunnel_port(state);
   if (std::optional<PathReport> report = state.paths.take_report(tunnel_time_ns(self))) {
+    report_dead_paths(state, *report);
     state.report = state.paths.is_on() ? std::make_shared<const PathReport>(*std::move(report)) : nullptr;
     report_own_paths(self);
   }
@@ -80,6 +90,7 @@ TunnelActor::behavior_type tunnel_behavior(TunnelSelf self, TunnelPort* port) {
         self->state.session = to.session;
         report_own_paths(self);
       },
+      [self](const ReportDeadPathsTo& to) { self->state.take_dead_paths = to.take; },
       [self](const TunnelHeard& heard) {
         for (const TunnelDatagram& one : heard.datagrams) self->state.paths.on_datagram(one, tunnel_time_ns(self));
         pass_to_tunnel_port(self->state);

@@ -3,6 +3,7 @@
 #pragma once
 #include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -102,6 +103,9 @@ struct MeshServe {
 struct MeshDetach {
   TaskId task;
 };
+struct MeshDeadPaths {
+  std::set<std::string> node_ids;  // all to which the tunnel has no path
+};
 // What the leader says of the swarm's networks, on its way to the mesh.
 struct NetworkChangesFor {
   std::shared_ptr<const NetworkChanges> changes;
@@ -127,7 +131,7 @@ using SessionActor =
            void(LookForLeader), void(LeaveSwarm), void(MeshIsTrue), void(SessionTick), void(ReadLogs),
            void(GiveLogCredit), void(OwnContainersChanged), void(ReportAccesses)>;
 using MeshActor = serves<void(MeshAttach), void(MeshServe), void(MeshDetach), void(NetworkChangesFor), void(MeshApply),
-                         void(MeshAttachStandalone), void(MeshSync), void(MeshSwarm)>;
+                         void(MeshAttachStandalone), void(MeshSync), void(MeshSwarm), void(MeshDeadPaths)>;
 using NodeActor =
     serves<void(Ask<Node>), void(StateChanged<Node>), void(TaskForNode), void(FlushAssignments), void(Attends),
            void(NodeSaid), void(NodeHungUp), void(SwarmChanged), void(NetworksTold), void(TaskDrained), void(MakeRoom),
@@ -158,6 +162,7 @@ CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshAttach)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshAttachStandalone)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshSync)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshSwarm)
+CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshDeadPaths)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshServe)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::MeshDetach)
 CAF_ALLOW_UNSAFE_MESSAGE_TYPE(skein::NetworkChangesFor)

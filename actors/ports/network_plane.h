@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -50,6 +51,7 @@ struct WantedNetwork {
   std::shared_ptr<const SwarmNetworks> state{};  // overlays, services and tasks everywhere; null: not heard yet
   std::string node_id{};                         // this node, as the state knows it
   std::vector<Network> own{};                    // networks of this node alone, sorted by id
+  std::set<std::string> dead_paths{};            // ids of nodes that the tunnel does not reach
 };
 
 struct SandboxSeen {

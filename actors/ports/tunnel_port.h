@@ -24,10 +24,10 @@ constexpr std::uint32_t tunnel_address(TunnelWay way, TunnelNumber number) {
 
 struct WantedPeer {
   std::string key;            // 32 bytes
-  std::string endpoint = {};  // address:port; empty: it calls this node
-  // A higher number asks for another call, if WireGuard has no session. With `insists`, a session is known to be dead.
+  std::string endpoint = {};  // address:port; empty: it begins the handshakes
+  // A higher number asks for another handshake, if WireGuard has no session or that is dead.
   std::uint32_t attempt = 0;
-  bool insists = false;
+  bool is_session_dead = false;
   bool operator==(const WantedPeer&) const = default;
 };
 

@@ -19,9 +19,16 @@ const Label* entry_label_of(const NodeSpec& node) {
 
 }  // namespace
 
+std::optional<bool> switch_in(std::string_view value) {
+  const std::string word = lower_case(value);
+  if (std::set<std::string>{"true", "yes", "on", "1"}.contains(word)) return true;
+  if (std::set<std::string>{"false", "no", "off", "0"}.contains(word)) return false;
+  return std::nullopt;
+}
+
 bool has_entry_label(const NodeSpec& node) {
   const Label* label = entry_label_of(node);
-  return label != nullptr && std::set<std::string>{"", "true", "yes", "on", "1"}.contains(lower_case(label->value()));
+  return label != nullptr && switch_in(label->value()).value_or(label->value().empty());
 }
 
 EntryRule entry_rule(const ClusterSpec& cluster, bool any_has_label) {

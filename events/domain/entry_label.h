@@ -13,6 +13,9 @@ inline constexpr std::string_view kEntryLabel = "skein.entry";
 // Which nodes without the label are entry nodes.
 enum class EntryRule : std::uint8_t { managers, all, none };
 
+// The value of a node's label that is a switch, as people type it; nullopt: it is neither true nor false.
+std::optional<bool> switch_in(std::string_view value);
+
 bool has_entry_label(const NodeSpec& node);  // a user has set it to true
 EntryRule entry_rule(const ClusterSpec& cluster, bool any_has_label);
 bool is_entry_node(const Node& node, EntryRule rule);

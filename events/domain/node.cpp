@@ -1,10 +1,8 @@
 #include "events/domain/node.h"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
-#include "events/base/ascii.h"
 #include "events/domain/entry_label.h"
 #include "events/domain/sequence.h"
 #include "events/domain/spec/object_limits.h"
@@ -35,10 +33,9 @@ Result<void> validate(const NodeSpec& spec) {
 
 // A mistyped value could close the ports of all other nodes. The value that the node already has stays valid.
 Result<void> check_switch_labels(const NodeSpec& before, const NodeSpec& spec) {
-  const std::set<std::string> words{"true", "yes", "on", "1", "false", "no", "off", "0"};
   for (const Label& label : spec.labels()) {
     const bool is_switch = label.key() == route::kEntryLabel || label.key() == tunnel::kRelayLabel;
-    if (!is_switch || words.contains(lower_case(label.value()))) continue;
+    if (!is_switch || route::switch_in(label.value()).has_value()) continue;
     if (std::ranges::none_of(before.labels(), [&](const Label& had) { return same(had, label); }))
       return Refusal{Errc::invalid, "the label " + label.key() + " must be true or false"};
   }

@@ -43,7 +43,8 @@ constexpr std::array kSettings{
     Setting{kLogKeepAge, Kind::duration, "", "records that are older are dropped", ""},
     Setting{kLogKeepSize, Kind::size, "", "the oldest records are dropped while the log is larger", ""},
     Setting{kNetworkMtu, Kind::mtu, "", "the links between nodes carry packets of this size, instead of 1500", ""},
-    Setting{kTrustedLan, Kind::addresses, "", "nodes in one of these networks talk without encryption", ""},
+    Setting{kTrustedLan, Kind::addresses, "", "nodes in one of these networks talk without encryption", "",
+            "0.0.0.0/0"},
     Setting{kSecretsKeep, Kind::duration, "7d", "replaced and removed secrets and configs are kept for this long",
             "A revert cannot bring back a stack whose secrets or configs were removed."},
     Setting{kSecretsVersions, Kind::toggle, "on", "other content makes a new version of a secret or config",
@@ -154,9 +155,9 @@ std::span<const Setting> all() { return kSettings; }
 bool is_set(const ClusterSpec& spec, std::string_view name) { return entry_of(spec, name) != nullptr; }
 
 std::string_view value_of(const ClusterSpec& spec, std::string_view name) {
-  const Label* entry = entry_of(spec, name);
-  if (entry == nullptr) return name == kTrustedLan ? "0.0.0.0/0" : kOff;
-  return entry->value();
+  if (const Label* entry = entry_of(spec, name)) return entry->value();
+  const auto* setting = std::ranges::find(kSettings, name, &Setting::name);
+  return setting == kSettings.end() ? kOff : setting->unset;
 }
 
 bool is_on(const ClusterSpec& spec, std::string_view name) { return value_of(spec, name) != kOff; }
@@ -173,9 +174,10 @@ std::int64_t size_bytes(const ClusterSpec& spec, std::string_view name) {
 
 void set_recommended(ClusterSpec& spec) {
   spec.clear_settings();
-  for (const Setting& setting : kSettings)
+  for (const Setting& setting : kSettings) {
+    if (setting.unset != kOff) put(spec, setting.name, kOff);
     if (!setting.recommended.empty()) put(spec, setting.name, setting.recommended);
-  put(spec, kTrustedLan, kOff);
+  }
 }
 
 Result<Decision> decide(const Cluster& state, const ChangeSetting& command) {

@@ -22,9 +22,10 @@ enum class Kind : std::uint8_t { toggle, duration, size, folder, name, addresses
 struct Setting {
   std::string_view name;
   Kind kind;
-  std::string_view recommended;  // the value of new clusters; empty: off
-  std::string_view effect;       // when it is not off
-  std::string_view risk;         // when it is off, although another value is recommended
+  std::string_view recommended;    // the value of new clusters; empty: off
+  std::string_view effect;         // when it is not off
+  std::string_view risk;           // when it is off, although another value is recommended
+  std::string_view unset = "off";  // the value without an entry. If it is another, new clusters get the entry "off"
 };
 
 inline constexpr std::string_view kAcmeAgreeTos = "acme.agree-tos";

@@ -111,6 +111,9 @@ void NetworkIndex::update(const WantedNetwork& wanted) {
   if (const auto own = ends.routers.find(wanted.node_id); own != ends.routers.end()) node = own->second;
   TaskPlaces places{node, ends.routers, {}};
   for (const WantedSandbox& sandbox : wanted.sandboxes) places.local[sandbox.task.str()] = sandbox.serving;
+  for (const std::string& id : wanted.dead_paths)
+    if (const auto other = ends.routers.find(id); other != ends.routers.end() && ends.is_inside(other->second))
+      places.unreachable.insert(*other);
   groups_.update(state.tasks(), std::move(places));
   for (const Network& network : state.networks()) add_overlay(network, state.index());
   for (const MeshService& service : state.services()) add_virtual_ips(service);

@@ -17,6 +17,11 @@ Ipv4 inner_address(const MeshNode& node) { return node.has_tunnel() ? address_in
 
 }  // namespace
 
+bool OverlayEnds::is_inside(Ipv4 router) const {
+  const auto end = plain.find(router);
+  return end != plain.end() && end->second == encrypted.at(router);
+}
+
 OverlayEnds overlay_ends(const SwarmNetworks& state, const std::string& node_id, std::vector<std::string>& problems) {
   const MeshTrust& trust = state.trust();
   const auto found = std::ranges::find(state.nodes(), node_id, &MeshNode::id);

@@ -27,6 +27,8 @@ struct OverlayEnds {
   bool sends_plain_inside = false;
   std::set<Ipv4> trusted;  // other nodes whose packets are accepted in the clear
   std::uint32_t link_mtu = 0;
+
+  bool is_inside(Ipv4 router) const;  // all overlays reach that node by the tunnel
 };
 
 OverlayEnds overlay_ends(const SwarmNetworks& state, const std::string& node_id, std::vector<std::string>& problems);

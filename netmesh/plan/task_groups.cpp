@@ -21,6 +21,15 @@ std::pair<std::uint64_t, std::uint64_t> digest_of(const std::vector<OverlayTask>
   return {hash.high64, hash.low64};
 }
 
+// A node whose daemon is stopped looks unreachable, too, so its tasks stay if they are the only ones.
+void avoid_unreachable(std::vector<OverlayTask>& tasks, const NodeAddresses& unreachable) {
+  const auto is_usable = [&unreachable](const OverlayTask& task) {
+    return task.serves && !unreachable.contains(task.task->node_id());
+  };
+  if (std::ranges::none_of(tasks, is_usable)) return;
+  for (OverlayTask& task : tasks) task.serves = is_usable(task);
+}
+
 }  // namespace
 
 bool NetworkTasks::Claim::operator<(const Claim& other) const {
@@ -91,6 +100,7 @@ void TaskGroups::remove(const MeshTaskPtr& task) {
 void TaskGroups::mark_moved_nodes(const TaskPlaces& places) {
   NodeAddresses moved;
   std::ranges::set_symmetric_difference(places.nodes, places_.nodes, std::inserter(moved, moved.end()));
+  std::ranges::set_symmetric_difference(places.unreachable, places_.unreachable, std::inserter(moved, moved.end()));
   const bool has_moved_itself = places.node != places_.node;
   if (moved.empty() && !has_moved_itself) return;
   const auto is_moved = [&moved](const NetworkTasks::Claim& claim) { return moved.contains(claim.task->node_id()); };
@@ -133,6 +143,7 @@ std::shared_ptr<const TaskGroup> TaskGroups::make_group(const std::string& netwo
     group->tasks.push_back({task, address, is_local ? places_.node : home->second, is_local,
                             task->serving() && (!is_local || here->second)});
   }
+  if (!places_.unreachable.empty()) avoid_unreachable(group->tasks, places_.unreachable);
   group->digest = digest_of(group->tasks);
   return group;
 }

@@ -69,6 +69,7 @@ struct TaskPlaces {
   Ipv4 node;  // this one
   NodeAddresses nodes;
   std::map<std::string, bool, std::less<>> local;  // the tasks with a sandbox here, and whether that serves
+  NodeAddresses unreachable = {};  // of `nodes`: their tasks serve only if no other task of the service does
 };
 
 class TaskGroups {

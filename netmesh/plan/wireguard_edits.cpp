@@ -43,9 +43,9 @@ PeerEdit edit_of_peer(const WantedDevice& device, TunnelNumber number, const See
   const WantedPeer& peer = device.peers.at(number);
   const bool is_relay = device.part == WantedDevice::Part::client;
   const bool calls = asks_for_call(peer, number, facts.before);
-  if (calls && (seen.handshake_s == 0 || (is_relay && peer.insists)))
+  if (calls && (seen.handshake_s == 0 || (is_relay && peer.is_session_dead)))
     return {true, true, seen.has_received && !is_relay ? seen.endpoint : peer.endpoint};
-  const bool is_dead = calls && (peer.insists || facts.now_s - seen.handshake_s > kSessionLife_s);
+  const bool is_dead = calls && (peer.is_session_dead || facts.now_s - seen.handshake_s > kSessionLife_s);
   if ((is_dead || is_relay || seen.endpoint.empty()) && !peer.endpoint.empty() && seen.endpoint != peer.endpoint)
     return {false, true, peer.endpoint};
   return {false, seen.allowed != allowed_for(device, facts.way, number)};

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "events/base/ascii.h"
@@ -12,12 +13,18 @@ namespace skein {
 
 std::vector<PathRow> path_rows(const PathStatus& status) {
   std::map<std::string, std::string> names;
-  for (const NodePaths& node : status.nodes()) names[node.node_id()] = node.hostname();
+  std::set<std::string> down;
+  for (const NodePaths& node : status.nodes()) {
+    names[node.node_id()] = node.hostname();
+    if (node.is_down()) down.insert(node.node_id());
+  }
   std::vector<PathRow> rows;
   for (const NodePaths& node : status.nodes()) {
     const PathReport& report = node.report();
-    if (!node.has_report()) rows.push_back({node.node_id(), node.hostname(), "", "unknown"});
+    if (!node.has_report())
+      rows.push_back({node.node_id(), node.hostname(), "(all)", node.is_down() ? "node is down" : "unknown"});
     for (const TunnelPath& path : report.paths()) {
+      if (down.contains(path.node_id())) continue;
       PathRow row{node.node_id(), node.hostname(), names[path.node_id()],
                   lower_case(TunnelPath::State_Name(path.state()))};
       row.traffic = path.is_clear() ? "clear" : "encrypted";

@@ -8,7 +8,8 @@ set_property(TEST netmesh_in_guest APPEND PROPERTY LABELS guest)
 foreach(name IN ITEMS confinement_in_guest tunnel_in_guest)
   skein_python_test(${name} ${CMAKE_CURRENT_SOURCE_DIR}/full_guest.py ${Python3_EXECUTABLE}
                     ${PROJECT_SOURCE_DIR}/tests/support/cases.py ${CMAKE_CURRENT_SOURCE_DIR}/${name}.py)
-  set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/integration)
+  set_property(TEST ${name} APPEND PROPERTY ENVIRONMENT
+               PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/integration:${PROJECT_SOURCE_DIR}/tests/integration/swarm)
   # Emulated daemons meet the lab's time limits only with both cores.
   set_tests_properties(${name} PROPERTIES TIMEOUT 600 RUN_SERIAL ON)
   set_property(TEST ${name} APPEND PROPERTY LABELS guest)

@@ -29,7 +29,7 @@ TEST_F(WireguardEditsTest, AnEndpointThatWasLearnedStaysUntilItsSessionIsDead) {
   wanted.peers[2].attempt = 1;
   EXPECT_EQ(edits("192.0.2.9:5000", 990, 92).config, "") << "only its daemon may be stopped";
   EXPECT_THAT(edits("192.0.2.9:5000", 800, 92).config, testing::HasSubstr("Endpoint=192.0.2.1:2377"));
-  wanted.peers[2].insists = true;
+  wanted.peers[2].is_session_dead = true;
   EXPECT_THAT(edits("192.0.2.9:5000", 990, 92).config, testing::HasSubstr("Endpoint=192.0.2.1:2377"));
   EXPECT_TRUE(edits("192.0.2.9:5000", 990, 92).removed.empty());
 }

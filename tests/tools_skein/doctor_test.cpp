@@ -90,6 +90,8 @@ TEST(Doctor, ReadsWhoHasThePortsOfASwarm) {
   ASSERT_EQ(taken.size(), 1U) << "the kernel's own sockets are those of VXLAN";
   EXPECT_EQ(taken[0].port, "2377/tcp");
   EXPECT_EQ(taken[0].program, "dockerd");
+  EXPECT_EQ(taken_ports("udp UNCONN 0 0 *:2377 *:* users:((\"nc\",pid=7,fd=3))\n").size(), 1U);
+  EXPECT_TRUE(taken_ports("udp UNCONN 0 0 *:2377 *:* users:((\"wireguard-go\",pid=7,fd=3))\n").empty());
   EXPECT_TRUE(taken_ports("tcp LISTEN 0 128 *:2377 *:* users:((\"skeind\",pid=7,fd=3))\n").empty());
 }
 

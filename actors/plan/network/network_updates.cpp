@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "actors/plan/network/attachments.h"
-#include "events/base/ascii.h"
+#include "events/domain/entry_label.h"
 #include "events/domain/network.h"
 #include "events/domain/spec/route_labels.h"
 #include "events/domain/task_state.h"
@@ -24,10 +24,9 @@ bool has_addresses(const Task& task) {
 }
 
 MeshNode::Relay relay_rank(const Node& node) {
-  const std::set<std::string> yes{"true", "yes", "on", "1"};
   const auto label = std::ranges::find(node.spec().labels(), tunnel::kRelayLabel, &Label::key);
   if (label != node.spec().labels().end())
-    return yes.contains(lower_case(label->value())) ? MeshNode::BY_LABEL : MeshNode::NO;
+    return route::switch_in(label->value()).value_or(false) ? MeshNode::BY_LABEL : MeshNode::NO;
   return node.role() == MANAGER ? MeshNode::AS_MANAGER : MeshNode::NO;
 }
 

@@ -165,6 +165,7 @@ PathStatus TunnelDirectory::status(bool only_problems) const {
     NodePaths& shown = *status.add_nodes();
     shown.set_node_id(id);
     shown.set_hostname(known.node->description().hostname());
+    shown.set_is_down(known.node->status().state() == NodeStatus::DOWN);
     if (!known.report) continue;
     *shown.mutable_report() = *known.report;
     const tunnel::Lans::Bits own = lans.around(*known.node);

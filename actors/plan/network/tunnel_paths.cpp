@@ -13,13 +13,13 @@ namespace {
 
 constexpr std::int64_t kProbeLate_ns = 200'000'000;      // all ways are then probed, at each tick
 constexpr std::int64_t kPathPatience_ns = 700'000'000;   // another way that answers is then taken
-constexpr std::int64_t kSessionDead_ns = 2 * kSecondNs;  // the peer is then called again
+constexpr std::int64_t kSessionDead_ns = 2 * kSecondNs;  // the handshake is then repeated
 constexpr std::int64_t kPathDead_ns = 3 * kSecondNs;
 constexpr std::int64_t kPathRefresh_ns = 30 * kSecondNs;  // of its MTU, and of the report
 constexpr int kAnswersToReturn = 3;                       // to a direct way that has failed
-// Between two calls. WireGuard itself repeats a handshake only after 5 s.
-constexpr std::array<std::int64_t, 13> kCallPauses_ms{500,  500,  500,  1000, 1000, 2000,   2000,
-                                                      2000, 5000, 5000, 5000, 5000, 300'000};
+// Between two attempts. WireGuard itself repeats a handshake only after 5 s.
+constexpr std::array<std::int64_t, 13> kHandshakePauses_ms{500,  500,  500,  1000, 1000, 2000,   2000,
+                                                           2000, 5000, 5000, 5000, 5000, 300'000};
 constexpr std::size_t kOfferedMax = 4;
 constexpr std::uint32_t kIpAndUdpBytes = 28, kOverIpv4Bytes = 60;
 
@@ -60,10 +60,10 @@ void TunnelPaths::follow(TunnelMap map, std::int64_t now_ns) {
     if (is_new || known.host != before.peers.at(number).host) {
       peer.endpoint = tunnel_endpoint(known.host, kDirectPort);
       peer.offered.clear();
-      if (!is_new) peer.direct_calls = {.attempt = peer.direct_calls.attempt + 1, .insists = true};
+      if (!is_new) peer.direct_handshakes = {.attempt = peer.direct_handshakes.attempt + 1, .is_session_dead = true};
     }
     if (map_.mtu != before.mtu) peer.mtu = {};
-    if (map_.relays != before.relays) peer.relay_calls = {peer.relay_calls.attempt};
+    if (map_.relays != before.relays) peer.relay_handshakes = {peer.relay_handshakes.attempt};
     if (!is_new && (peer.way == 0 || peer.ways.contains(peer.way))) continue;
     peer.way = 0;
     peer.state = TunnelPath::UNTRIED;
@@ -102,7 +102,7 @@ void TunnelPaths::send(TunnelWay way, TunnelNumber number, TunnelProbe probe, st
   datagrams_.push_back({way, number, probe.SerializeAsString()});
 }
 
-void TunnelPaths::ask(TunnelWay way, TunnelNumber number, Peer& peer, std::int64_t now_ns) {
+void TunnelPaths::send_probe(TunnelWay way, TunnelNumber number, Peer& peer, std::int64_t now_ns) {
   Way& asked = peer.ways[way];
   if (asked.silence_ns(now_ns) >= asked.patience_ns()) asked.streak = 0;
   if (asked.asked_ns == 0) asked.asked_ns = now_ns;
@@ -119,9 +119,9 @@ void TunnelPaths::probe(TunnelNumber number, Peer& peer, std::int64_t now_ns) {
   const TunnelWay own_way = way_of_relay(number);
   const bool searches = is_late && silence_ns < kPathDead_ns && (peer.way != 0 || scale() == 1);
   if (searches || now_ns + kTunnelTick_ns / 2 >= peer.due_ns) {
-    ask(kDirectWay, number, peer, now_ns);
+    send_probe(kDirectWay, number, peer, now_ns);
     for (const auto& [way, relay] : map_.relays)
-      if (is_late || way == peer.way || way == own_way) ask(way, number, peer, now_ns);
+      if (is_late || way == peer.way || way == own_way) send_probe(way, number, peer, now_ns);
     const bool matters = own_way != 0 || (!is_late && peer.way != kDirectWay);
     peer.due_ns = now_ns + (matters ? 1 : scale()) * kSecondNs;
   }
@@ -145,7 +145,7 @@ void TunnelPaths::on_datagram(const TunnelDatagram& datagram, std::int64_t now_n
   for (const std::string& text : probe.endpoints() | std::views::take(kOfferedMax))
     if (std::string endpoint = checked_endpoint(text); !endpoint.empty()) offered.push_back(std::move(endpoint));
   if (!offered.empty() && std::exchange(peer.offered, offered) != offered)
-    peer.direct_calls = {peer.direct_calls.attempt};
+    peer.direct_handshakes = {peer.direct_handshakes.attempt};
   if (probe.is_answer()) return on_answer(datagram, probe, peer, now_ns);
   TunnelProbe answer;
   answer.set_is_answer(true);
@@ -180,7 +180,7 @@ void TunnelPaths::on_answer(const TunnelDatagram& datagram, const TunnelProbe& a
     peer.mtu = {};
     wants_change_ = has_news_ = true;
   }
-  judge(peer, now_ns);
+  update_state(peer, now_ns);
 }
 
 // ---- sessions ------------------------------------------------------------------------------------------------------
@@ -192,39 +192,42 @@ std::vector<std::string> TunnelPaths::candidates(TunnelNumber number, const Peer
   return all;
 }
 
-// The lower number calls first, because two handshakes that cross each other both fail.
-bool TunnelPaths::calls_again(Calls& calls, const Way& way, TunnelNumber number, std::int64_t now_ns) {
+// The lower number begins, because two handshakes that cross each other both fail.
+bool TunnelPaths::is_handshake_due(Handshakes& handshakes, const Way& way, TunnelNumber number, std::int64_t now_ns) {
   if (way.asked_ns == 0 || (way.answered_ns != 0 && way.silence_ns(now_ns) < kSessionDead_ns)) {
-    calls.step = 0;
-    calls.next_ns = 0;
+    handshakes.step = 0;
+    handshakes.next_ns = 0;
     return false;
   }
-  const bool is_first = calls.next_ns == 0;
-  if (now_ns < calls.next_ns) return false;
-  if (!is_first) calls.step = (calls.step + 1) % kCallPauses_ms.size();
+  const bool is_first = handshakes.next_ns == 0;
+  if (now_ns < handshakes.next_ns) return false;
+  if (!is_first) handshakes.step = (handshakes.step + 1) % kHandshakePauses_ms.size();
   const std::int64_t turn_ns = is_first && number < map_.own ? kTunnelTick_ns : 0;
-  calls.next_ns = now_ns + turn_ns + kCallPauses_ms.at(calls.step) * 1'000'000 * scale() - kTunnelTick_ns / 2;
+  handshakes.next_ns =
+      now_ns + turn_ns + kHandshakePauses_ms.at(handshakes.step) * 1'000'000 * scale() - kTunnelTick_ns / 2;
   if (is_first) return false;
-  ++calls.attempt;
+  ++handshakes.attempt;
   return wants_change_ = true;
 }
 
-// The last call of a series goes to the first candidate, where WireGuard then goes on calling.
-void TunnelPaths::call(TunnelNumber number, Peer& peer, std::int64_t now_ns) {
-  if (calls_again(peer.direct_calls, peer.ways[kDirectWay], number, now_ns)) {
+// The last handshake of a series goes to the first candidate, where WireGuard then repeats it.
+void TunnelPaths::repeat_handshakes(TunnelNumber number, Peer& peer, std::int64_t now_ns) {
+  if (is_handshake_due(peer.direct_handshakes, peer.ways[kDirectWay], number, now_ns)) {
     const std::vector<std::string> all = candidates(number, peer);
-    const std::size_t step = peer.direct_calls.step;
-    peer.endpoint = all[step == 0 || step + 1 == kCallPauses_ms.size() ? 0 : (step - 1) % all.size()];
-    peer.direct_calls.insists = peer.way != 0 && peer.way != kDirectWay && peer.state == TunnelPath::RELAYED;
+    const std::size_t step = peer.direct_handshakes.step;
+    peer.endpoint = all[step == 0 || step + 1 == kHandshakePauses_ms.size() ? 0 : (step - 1) % all.size()];
+    peer.direct_handshakes.is_session_dead =
+        peer.way != 0 && peer.way != kDirectWay && peer.state == TunnelPath::RELAYED;
   }
-  if (const TunnelWay way = way_of_relay(number); way != 0 && calls_again(peer.relay_calls, peer.ways[way], 0, now_ns))
-    peer.relay_calls.insists = peer.ways[way].silence_ns(now_ns) >= kSessionDead_ns &&
-                               std::ranges::any_of(peer.ways | std::views::values, [now_ns](const Way& other) {
-                                 return other.has_just_answered(now_ns);
-                               });
+  if (const TunnelWay way = way_of_relay(number);
+      way != 0 && is_handshake_due(peer.relay_handshakes, peer.ways[way], 0, now_ns))
+    peer.relay_handshakes.is_session_dead =
+        peer.ways[way].silence_ns(now_ns) >= kSessionDead_ns &&
+        std::ranges::any_of(peer.ways | std::views::values,
+                            [now_ns](const Way& other) { return other.has_just_answered(now_ns); });
 }
 
-void TunnelPaths::judge(Peer& peer, std::int64_t now_ns) {
+void TunnelPaths::update_state(Peer& peer, std::int64_t now_ns) {
   TunnelPath::State state = peer.way == kDirectWay ? TunnelPath::DIRECT : TunnelPath::RELAYED;
   if (peer.way == 0)
     state = now_ns - peer.since_ns < 2 * kPathDead_ns * scale() ? TunnelPath::UNTRIED : TunnelPath::DEAD;
@@ -236,8 +239,8 @@ void TunnelPaths::judge(Peer& peer, std::int64_t now_ns) {
 void TunnelPaths::tick(std::int64_t now_ns) {
   for (auto& [number, peer] : peers_) {
     probe(number, peer, now_ns);
-    judge(peer, now_ns);
-    call(number, peer, now_ns);
+    update_state(peer, now_ns);
+    repeat_handshakes(number, peer, now_ns);
   }
 }
 
@@ -263,15 +266,15 @@ std::shared_ptr<const WantedTunnel> TunnelPaths::take_wanted() {
   if (own_way != 0) wanted->devices[own_way].part = WantedDevice::Part::relay;
   for (const auto& [number, peer] : peers_) {
     const TunnelMap::Peer& known = map_.peers.at(number);
-    const auto called_at = [&known](std::string endpoint, const Calls& calls) {
-      return WantedPeer{known.key, std::move(endpoint), calls.attempt, calls.insists};
+    const auto peer_at = [&known](std::string endpoint, const Handshakes& handshakes) {
+      return WantedPeer{known.key, std::move(endpoint), handshakes.attempt, handshakes.is_session_dead};
     };
-    wanted->devices[kDirectWay].peers[number] = called_at(peer.endpoint, peer.direct_calls);
+    wanted->devices[kDirectWay].peers[number] = peer_at(peer.endpoint, peer.direct_handshakes);
     if (own_way != 0) wanted->devices[own_way].peers[number] = {known.key};
     const TunnelWay its_way = way_of_relay(number);
     if (its_way != 0)
       wanted->devices[its_way] = {WantedDevice::Part::client,
-                                  {{number, called_at(tunnel_endpoint(known.host, kRelayPort), peer.relay_calls)}}};
+                                  {{number, peer_at(tunnel_endpoint(known.host, kRelayPort), peer.relay_handshakes)}}};
     const TunnelWay first =
         its_way != 0 || own_way != 0 || map_.relays.empty() ? kDirectWay : map_.relays.begin()->first;
     wanted->routes[number] = {peer.way == 0 ? first : peer.way, limit_of(number, peer).inside, peer.way == 0};

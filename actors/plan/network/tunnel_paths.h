@@ -45,11 +45,11 @@ class TunnelPaths {
     bool has_just_answered(std::int64_t now_ns) const;
   };
   // Attempts at a session with a peer on one device.
-  struct Calls {
+  struct Handshakes {
     std::uint32_t attempt = 0;
     std::size_t step = 0;
     std::int64_t next_ns = 0;
-    bool insists = false;
+    bool is_session_dead = false;
   };
   struct Peer {
     std::map<TunnelWay, Way> ways;
@@ -57,9 +57,9 @@ class TunnelPaths {
     bool has_left_direct = false;
     TunnelPath::State state = TunnelPath::UNTRIED;
     std::int64_t since_ns = 0, due_ns = 0;
-    std::vector<std::string> offered;  // endpoints, by the peer itself
-    std::string endpoint;              // of the present call
-    Calls direct_calls, relay_calls;   // the latter if it is a relay
+    std::vector<std::string> offered;                // endpoints, by the peer itself
+    std::string endpoint;                            // of the present handshake
+    Handshakes direct_handshakes, relay_handshakes;  // the latter if it is a relay
     PathMtu mtu;
     std::string seen_at;  // of a relay: where it sees this node
   };
@@ -69,11 +69,11 @@ class TunnelPaths {
   std::vector<std::string> own_endpoints() const;
   std::vector<std::string> candidates(TunnelNumber number, const Peer& peer) const;
   void send(TunnelWay way, TunnelNumber number, TunnelProbe probe, std::uint32_t size = 0);
-  void ask(TunnelWay way, TunnelNumber number, Peer& peer, std::int64_t now_ns);
+  void send_probe(TunnelWay way, TunnelNumber number, Peer& peer, std::int64_t now_ns);
   void probe(TunnelNumber number, Peer& peer, std::int64_t now_ns);
-  bool calls_again(Calls& calls, const Way& way, TunnelNumber number, std::int64_t now_ns);
-  void call(TunnelNumber number, Peer& peer, std::int64_t now_ns);
-  void judge(Peer& peer, std::int64_t now_ns);
+  bool is_handshake_due(Handshakes& handshakes, const Way& way, TunnelNumber number, std::int64_t now_ns);
+  void repeat_handshakes(TunnelNumber number, Peer& peer, std::int64_t now_ns);
+  void update_state(Peer& peer, std::int64_t now_ns);
   void on_answer(const TunnelDatagram& datagram, const TunnelProbe& answer, Peer& peer, std::int64_t now_ns);
   struct Limit {
     std::uint32_t inside = 0, link = 0;  // 0: the path carries all

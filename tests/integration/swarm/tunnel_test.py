@@ -161,6 +161,21 @@ class TunnelTest(NatLab):
         self.assertIn("mtu 1162", run(worker.netns, "nsenter --net=%s ip link show eth1" % self.netns(worker)))
         self.talk(self.manager, worker, size=50_000)
 
+    def test_new_connections_avoid_a_dead_path(self):
+        (worker,) = self.begin_with_workers(1)
+
+        def answering():
+            return {self.reach.host_name("/run/netns/" + worker.netns, "127.0.0.1", 8080) for _ in range(4)}
+        own = self.tasks[worker]["Status"]["ContainerStatus"]["ContainerID"][:12]
+        self.drop(self.manager.netns, "udp dport 2377")
+        self.wait_for_path(worker, self.manager, Path="dead")
+        wait_until(lambda: answering() == {own}, self.shown)
+        self.mend(self.manager.netns)
+        wait_until(lambda: len(answering() - {None, ""}) == 2, self.shown, 60)
+        worker.power_off()
+        self.lab.cut(worker)
+        wait_until(lambda: "node is down" in self.shown() and "dead" not in self.shown(), self.shown, 60)
+
     def test_it_passes_a_firewall_that_has_only_the_ports_of_the_manual(self):
         self.begin()
         for _ in range(2):

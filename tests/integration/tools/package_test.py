@@ -44,6 +44,7 @@ class PackageTest(InstalledSkeinTest):
         machine = self.machine(systemd=True)
         machine.copy(shutil.which("docker"), "/usr/local/bin/")
         machine.run(INSTALL + PACKAGE)
+        self.assertEqual(machine.run("command -v wg && find /boot -name 'vmlinuz*'"), "/usr/bin/wg")
         self.assertEqual(machine.run("systemctl is-active skeind"), "active")
         self.assertEqual(machine.run("systemctl show --value -p TimeoutStartUSec skeind"), "infinity")
         self.assertEqual(machine.run("systemctl show --value -p OOMScoreAdjust skeind"), "-500")

@@ -114,11 +114,14 @@ void judge_certificate(const NodeCertificate& certificate, std::vector<Finding>&
 
 void judge_network(const MachineFacts& facts, std::vector<Finding>& out) {
   judge_forwarding(facts, out);
-  for (const TakenPort& taken : facts.taken_ports)
+  for (const TakenPort& taken : facts.taken_ports) {
+    const bool is_fixed = taken.port == "2377/udp" || taken.port == "2378/udp";
+    const char* advice =
+        is_fixed ? "stop that program" : "stop that program, or choose another port with docker swarm init";
     out.push_back({true, fmt::format("port {} is in use by {}", taken.port, taken.program),
                    "this node cannot take part in a swarm",
-                   taken.program == "dockerd" ? "systemctl disable --now docker.socket docker"
-                                              : "stop that program, or choose another port with docker swarm init"});
+                   taken.program == "dockerd" ? "systemctl disable --now docker.socket docker" : advice});
+  }
   if (!facts.has_name_server)
     out.push_back({false, "/etc/resolv.conf names no DNS server", "containers find each other, but no other hosts",
                    "add a line: nameserver ADDRESS"});

@@ -118,12 +118,12 @@ std::vector<TakenPort> taken_ports(const std::string& lines) {
     std::string protocol, state, received, sent, local;
     fields >> protocol >> state >> received >> sent >> local;
     const std::string port = local.substr(local.rfind(':') + 1) + "/" + protocol;
-    if (port != "2377/tcp" && port != "4789/udp") continue;
+    if (port != "2377/tcp" && port != "4789/udp" && port != "2377/udp" && port != "2378/udp") continue;
     const std::size_t begin = line.find("((\"");
-    if (begin == std::string::npos) continue;  // the kernel's own, for VXLAN
+    if (begin == std::string::npos) continue;  // the kernel's own, for VXLAN or WireGuard
     const std::string program = line.substr(begin + 3, line.find('"', begin + 3) - begin - 3);
     const bool known = std::ranges::any_of(found, [&](const TakenPort& one) { return one.port == port; });
-    if (program != "skeind" && !known) found.push_back({port, program});
+    if (program != "skeind" && program != "wireguard-go" && !known) found.push_back({port, program});
   }
   return found;
 }
