@@ -167,6 +167,7 @@ struct TrafficCounted {
   std::string service_id;
   std::vector<TaskTraffic> tasks;
   std::string node_name;
+  std::uint64_t usual_requests = 0, usual_failed = 0;  // of the service, while it has worked
 };
 struct ReconcileNow {
   std::uint64_t generation = 0;

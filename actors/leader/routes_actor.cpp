@@ -14,6 +14,7 @@
 #include "actors/base/aggregate_writer.h"
 #include "actors/base/crash_loudly.h"
 #include "actors/plan/route/entry_nodes.h"
+#include "actors/plan/route/error_watch.h"
 #include "actors/plan/route/route_updates.h"
 
 namespace skein {
@@ -38,6 +39,7 @@ struct RoutesState {
   std::function<void(std::function<void(const View&)>)> read;
   std::optional<plan::RouteUpdates> updates;
   plan::EntryNodes entries;
+  plan::ErrorWatch errors;
   std::map<std::string, EntrySession> sessions;  // by node
   std::vector<RequestDrain> drains;
   std::uint64_t index = 0;   // of the newest record that was followed
@@ -150,6 +152,7 @@ void notify_entries(RoutesSelf self) {
   RoutesState& state = self->state;
   state.tell_queued = false;
   RouteChanges changes = state.updates->take();
+  state.errors.follow(changes);
   const auto audience = state.entries.take(++state.number, state.updates->has_routes(), plan::has_news(changes));
   if (!audience.changes.empty()) send_routes(state, std::move(changes), audience.changes);
   for (const std::string& id : audience.whole) {
@@ -186,12 +189,17 @@ void on_route_report(RoutesSelf self, const RoutesReported& reported) {
   state.entries.confirm(reported.node_id, *reported.report);
   finish_drains(self);
   if (!state.entries.has_routes(reported.node_id)) return;  // only an entry node has a say in a canary
+  for (const RouteTraffic& traffic : reported.report->routes())
+    state.errors.count(traffic, state.args.world->clock->now().ns, state.index);
   std::map<std::string, std::vector<TaskTraffic>> by_service;
   for (const TaskTraffic& traffic : reported.report->traffic())
     if (const std::string* service = state.updates->service_of(traffic.task_id()))
       by_service[*service].emplace_back(traffic).set_unanswered(state.entries.unanswered_by(traffic.task_id()));
-  for (auto& [id, tasks] : by_service)
-    self->send(state.args.traffic, TrafficCounted{id, std::move(tasks), state.entries.hostname(reported.node_id)});
+  for (auto& [id, tasks] : by_service) {
+    const plan::RequestCounts usual = state.errors.usual(id);
+    self->send(state.args.traffic, TrafficCounted{id, std::move(tasks), state.entries.hostname(reported.node_id),
+                                                  usual.requests, usual.failed});
+  }
 }
 
 void answer_route_status(const RoutesState& state, const Submit& submit) {
@@ -202,6 +210,8 @@ void answer_route_status(const RoutesState& state, const Submit& submit) {
   for (RouteProblem& problem : state.entries.has_entry_node() ? state.updates->problems(state.entries.closed_ports())
                                                               : state.updates->problems_without_entry_node())
     *status.add_problems() = std::move(problem);
+  for (RouteErrors& errors : state.errors.failing(state.args.world->clock->now().ns))
+    *status.add_errors() = std::move(errors);
   submit.reply(outcome);
 }
 

@@ -284,6 +284,12 @@ void run_on_schedule(ServiceSelf self, std::int64_t due_at_ns) {
 
 // ---- its canary ----------------------------------------------------------------------------------------------------
 
+std::vector<const Node*> all_nodes(const ServiceState& state) {
+  std::vector<const Node*> nodes;
+  state.args.nodes->each([&](const NodePtr& node) { nodes.push_back(node.get()); });
+  return nodes;
+}
+
 plan::CanaryWatch* watch_canary(ServiceState& state) {
   const Service& service = *state.writer->state();
   if (!service.canary().active()) {
@@ -293,11 +299,7 @@ plan::CanaryWatch* watch_canary(ServiceState& state) {
   const bool is_new = !state.watch;
   if (is_new) state.watch = std::make_unique<plan::CanaryWatch>();
   state.watch->follow(service, state.args.world->clock->now().ns);
-  if (is_new) {
-    std::vector<const Node*> nodes;
-    state.args.nodes->each([&](const NodePtr& node) { nodes.push_back(node.get()); });
-    state.watch->expect_entry_nodes(service, nodes);
-  }
+  if (is_new) state.watch->expect_entry_nodes(service, all_nodes(state));
   return state.watch.get();
 }
 
@@ -318,6 +320,7 @@ void on_traffic(ServiceSelf self, const TrafficCounted& counted) {
   plan::CanaryWatch* watch = watch_canary(state);
   if (watch == nullptr) return;
   watch->on_report(counted.node_name);
+  watch->set_usual(counted.usual_requests, counted.usual_failed);
   for (const TaskTraffic& traffic : counted.tasks)
     if (const auto member = state.tasks.find(traffic.task_id()); member != state.tasks.end())
       watch->count(*state.writer->state(), {member->second.task.get(), member->second.spec.get()}, traffic);
@@ -332,12 +335,6 @@ std::vector<plan::TaskWithSpec> all_tasks(const ServiceState& state) {
   tasks.reserve(state.tasks.size());
   for (const auto& [id, member] : state.tasks) tasks.push_back({member.task.get(), member.spec.get()});
   return tasks;
-}
-
-std::vector<const Node*> all_nodes(const ServiceState& state) {
-  std::vector<const Node*> nodes;
-  state.args.nodes->each([&](const NodePtr& node) { nodes.push_back(node.get()); });
-  return nodes;
 }
 
 // Without the tasks, and without the nodes for a global service.

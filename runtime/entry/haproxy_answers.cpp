@@ -8,6 +8,34 @@
 #include "runtime/entry/haproxy_config.h"
 
 namespace skein::entry {
+namespace {
+
+// Adds up columns of one row.
+struct StatSum {
+  const std::map<std::string_view, std::size_t>& columns;
+  const std::vector<std::string_view>& fields;
+  std::uint64_t operator()(std::initializer_list<std::string_view> names) const {
+    std::uint64_t total = 0;
+    for (const std::string_view name : names)
+      if (const auto column = columns.find(name); column != columns.end() && column->second < fields.size())
+        total += leading_number<std::uint64_t>(fields[column->second]);
+    return total;
+  }
+};
+
+template <class Take>
+void each_stat_row(std::string_view answer, const Take& take) {
+  std::map<std::string_view, std::size_t> columns;
+  for (const std::string_view line : split_fields<std::string_view>(answer, '\n')) {
+    const std::vector<std::string_view> fields = split_fields<std::string_view>(line, ',');
+    if (line.starts_with("# "))
+      for (std::size_t i = 0; i < fields.size(); ++i) columns[fields[i]] = i;
+    else if (fields.size() >= 2)
+      take(fields[0], fields[1], StatSum{columns, fields});
+  }
+}
+
+}  // namespace
 
 std::optional<Workers> parse_workers(std::string_view answer) {
   Workers workers;
@@ -26,26 +54,25 @@ std::optional<Workers> parse_workers(std::string_view answer) {
 
 std::vector<ServerCounters> parse_servers(std::string_view answer) {
   std::vector<ServerCounters> servers;
-  std::map<std::string_view, std::size_t> columns;
-  for (const std::string_view line : split_fields<std::string_view>(answer, '\n')) {
-    const std::vector<std::string_view> fields = split_fields<std::string_view>(line, ',');
-    if (line.starts_with("# "))
-      for (std::size_t i = 0; i < fields.size(); ++i) columns[fields[i]] = i;
-    if (line.starts_with("# ") || fields.size() < 2 || fields[1].find('_') == std::string_view::npos) continue;
-    const auto sum = [&](std::initializer_list<std::string_view> names) {
-      std::uint64_t total = 0;
-      for (const std::string_view name : names)
-        if (const auto column = columns.find(name); column != columns.end() && column->second < fields.size())
-          total += leading_number<std::uint64_t>(fields[column->second]);
-      return total;
-    };
+  each_stat_row(answer, [&](std::string_view backend, std::string_view server, const StatSum& sum) {
+    if (!server.contains('_')) return;
     const std::uint64_t failed = sum({"hrsp_5xx", "eresp", "econ", "wretr", "wredis"});
     const std::uint64_t ended = failed + sum({"hrsp_1xx", "hrsp_2xx", "hrsp_3xx", "hrsp_4xx"});
     const std::uint64_t active = sum({"scur"}), begun = sum({"stot"});
-    servers.push_back({std::string{fields[0]}, std::string{fields[1]}, active, ended, failed,
-                       std::min(active, begun - std::min(begun, ended))});
-  }
+    servers.push_back({std::string{backend}, std::string{server}, active, ended, failed,
+                       std::min(active, begun - std::min(begun, ended)), sum({"rtime"})});
+  });
   return servers;
+}
+
+std::map<std::string, RouteTraffic> parse_backends(std::string_view answer) {
+  std::map<std::string, RouteTraffic> backends;
+  each_stat_row(answer, [&](std::string_view backend, std::string_view, const StatSum& sum) {
+    RouteTraffic& traffic = backends[std::string{backend}];
+    traffic.set_failed(sum({"hrsp_5xx"}));
+    traffic.set_requests(sum({"hrsp_1xx", "hrsp_2xx", "hrsp_3xx", "hrsp_4xx", "hrsp_5xx"}));
+  });
+  return backends;
 }
 
 std::vector<TaskTraffic> TrafficMeter::increments(const std::string& backend, const std::vector<ServerCounters>& now) {
@@ -62,6 +89,7 @@ std::vector<TaskTraffic> TrafficMeter::increments(const std::string& backend, co
     one.set_requests(server.requests - old.requests);
     one.set_failed(server.failed - old.failed);
     one.set_unanswered(server.unanswered);
+    one.set_answer_ms(static_cast<std::uint32_t>(server.answer_ms));
   }
   return traffic;
 }

@@ -25,8 +25,12 @@ struct ServerCounters {
   std::uint64_t requests = 0;
   std::uint64_t failed = 0;      // answers 5xx, and attempts without an answer
   std::uint64_t unanswered = 0;  // of `active`; the others are streams and WebSockets
+  std::uint64_t answer_ms = 0;   // as in TaskTraffic
 };
 std::vector<ServerCounters> parse_servers(std::string_view answer);  // without those that hold requests
+
+// What each backend has answered since its worker began, by the backend's name. The keys are not set.
+std::map<std::string, RouteTraffic> parse_backends(std::string_view answer);
 
 class TrafficMeter {
  public:

@@ -40,6 +40,10 @@ void NodeEntry::apply(std::shared_ptr<const RouteChanges> changes) {
   owner_.post([this, changes = std::move(changes)] {
     plan_.add(*changes);
     probes_.follow(*changes);
+    for (const EntryRoute& route : changes->routes())  // former tasks may have failed the requests so far
+      if (const auto known = plan_.content().backends.find(route.key()); known != plan_.content().backends.end())
+        backends_.erase(backend_name(known->second.number));
+    has_requests_ = true;
     if (changes->complete()) refused_certificates_.clear();
     for (const EntryCertificate& one : changes->certificates()) refused_certificates_.erase(one.host());
     for (const std::string& host : changes->certificates_gone()) refused_certificates_.erase(host);
@@ -128,6 +132,7 @@ Result<void> NodeEntry::load() {
   watch_master();
   is_loaded_ = static_cast<bool>(loaded);
   if (loaded) meter_.restart();
+  if (loaded) backends_.clear();
   if (loaded && silent_worker_ != 0) haproxy_.kill_if_silent(std::exchange(silent_worker_, 0));
   return loaded;
 }
@@ -186,6 +191,25 @@ void NodeEntry::count_traffic(const Workers& workers, RouteReport& report) {
   }
 }
 
+void NodeEntry::count_routes(const Workers& workers, RouteReport& report) {
+  next_count_ = std::chrono::steady_clock::now() + kCountPoll * 9 / 10;
+  const Result<std::string> answer = haproxy_.ask(workers.current, "show stat -1 2 -1");
+  const auto before = std::exchange(backends_, parse_backends(answer ? *answer : ""));
+  has_requests_ = false;
+  for (const auto& [key, backend] : plan_.content().backends) {
+    const std::string name = backend_name(backend.number);
+    const auto was = before.find(name);
+    const auto is = backends_.find(name);
+    has_requests_ |= is != backends_.end() && (was == before.end() || is->second.requests() > was->second.requests());
+    if (was == before.end() || is == backends_.end() || is->second.requests() <= was->second.requests()) continue;
+    if (backend.route.refuses() || backend.route.spec().maintenance()) continue;  // these answer 503 on purpose
+    RouteTraffic& traffic = *report.add_routes();
+    traffic.set_key(key);
+    traffic.set_requests(is->second.requests() - was->second.requests());
+    traffic.set_failed(is->second.failed() - std::min(is->second.failed(), was->second.failed()));
+  }
+}
+
 std::string NodeEntry::problem() const {
   if (!failure_.empty() || refused_certificates_.empty()) return failure_;
   const auto& [host, why] = *refused_certificates_.begin();
@@ -194,10 +218,13 @@ std::string NodeEntry::problem() const {
 
 void NodeEntry::look() {
   RouteReport report;
-  const bool asks = haproxy_.master().alive() && (looks_everywhere_ || !shrunk_.empty() || !plan_.counted().empty());
+  const bool counts = is_loaded_ && std::chrono::steady_clock::now() >= next_count_;
+  const bool asks =
+      haproxy_.master().alive() && (counts || looks_everywhere_ || !shrunk_.empty() || !plan_.counted().empty());
   const std::optional<Workers> workers = asks ? haproxy_.workers() : std::nullopt;
   if (workers) {
     if (is_loaded_) count_traffic(*workers, report);
+    if (counts) count_routes(*workers, report);
     for (const std::string& task : find_busy(*workers)) report.add_busy(task);
   }
   if (plan_.content().backends.empty() && (report.busy().empty() || !is_loaded_) && plan_.is_whole()) {
@@ -211,10 +238,11 @@ void NodeEntry::look() {
   report.set_problem(problem());
   const bool is_busy = !report.busy().empty();
   const bool is_news = std::exchange(last_report_, report.SerializeAsString()) != report.SerializeAsString();
-  if (report_ && served_ != 0 && (is_news || !report.traffic().empty())) report_(std::move(report));
+  if (report_ && served_ != 0 && (is_news || !report.traffic().empty() || !report.routes().empty()))
+    report_(std::move(report));
   ++timer_;
   if (retry_.count() > 0) return look_after(retry_);
-  if (is_busy || !shrunk_.empty() || !plan_.counted().empty() || (is_loaded_ && probes_.has_work()))
+  if (is_busy || !shrunk_.empty() || !plan_.counted().empty() || (is_loaded_ && (has_requests_ || probes_.has_work())))
     return look_after(is_busy ? kBusyPoll : kCountPoll);
   if (is_loaded_) look_after(kAlivePoll);
 }

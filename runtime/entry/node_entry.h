@@ -43,12 +43,16 @@ class NodeEntry final : public EntryProxy {
   void look_after(std::chrono::milliseconds pause);
   std::set<std::string> find_busy(const Workers& workers);
   void count_traffic(const Workers& workers, RouteReport& report);
+  void count_routes(const Workers& workers, RouteReport& report);
   std::string problem() const;
 
   Gate gate_;
   HaproxyProcess haproxy_;
   ProxyPlan plan_;
   TrafficMeter meter_;
+  std::map<std::string, RouteTraffic> backends_;  // their counters at the last look; one that is missing begins anew
+  std::chrono::steady_clock::time_point next_count_;
+  bool has_requests_ = false;  // the last count has found some, or is outdated
   PortProbes probes_;
   Report report_;
   std::uint64_t told_ = 0;           // number of the last changes in this session

@@ -8,7 +8,7 @@
 #include "tools/skein/migrate/traefik_rule.h"
 
 SKEIN_FUZZ(canary_steps, "10%:2m, 50%:manual", "manual", "0%:1h30m", "0.5%") {
-  for (const char* key : {"skein.canary", "skein.canary.max-errors"}) {
+  for (const char* key : {"skein.canary", "skein.canary.max-errors", "skein.canary.max-slowdown"}) {
     skein::ServiceSpec spec;
     skein::Label& label = *spec.add_labels();
     label.set_key(key);

@@ -56,6 +56,8 @@ class CanaryStepper {
     if (is_still_closed(now_ns))
       return {concluded(with_figures(), Canary::FAILED, "the new tasks refuse connections on the port of the route"),
               observed};
+    if (const std::string why = why_unfit(); !why.empty())
+      return {concluded(with_figures(), Canary::FAILED, why), observed};
     if (depends_on_open_requests() && now_ns < end_ns + longest_answer_ns(spec_)) {
       if (canary_.phase() == Canary::OBSERVING && !canary_.has_figures()) return {prolong(), observed};
       return {{}, {}, now_ns + kTrafficReport_ns};
@@ -75,6 +77,11 @@ class CanaryStepper {
   bool is_still_closed(std::int64_t now_ns) const {
     return has_routes_ && !is_counted_ && watch_.failed_at_ns() != 0 &&
            now_ns - watch_.failed_at_ns() <= 3 * kTrafficReport_ns;
+  }
+  std::string why_unfit() const {
+    if (!is_counted_) return {};
+    const std::string broken = why_broken(watch_.figures(), watch_.against_usual(), policy_.max_errors);
+    return broken.empty() ? why_slow(watch_.figures(), watch_.times(), policy_.max_slowdown) : broken;
   }
   bool depends_on_open_requests() const {
     if (!is_counted_ || open_requests() == 0) return false;

@@ -62,6 +62,26 @@ CanaryVerdict judge_requests(const CanaryFigures& figures, double max_errors) {
   return figures.requests() < requests_needed(max_errors) ? CanaryVerdict::too_few : CanaryVerdict::good;
 }
 
+std::string why_broken(const CanaryFigures& figures, const CanaryFigures& against_usual, double max_errors) {
+  constexpr std::uint64_t kFailedLeast = 10;
+  constexpr double kBrokenShare = 0.9;
+  const bool mostly_fails = figures.failed() >= kFailedLeast &&
+                            failed_share(figures.failed(), figures.requests()) > std::max(kBrokenShare, max_errors);
+  if (!mostly_fails && judge_requests(against_usual, max_errors) != CanaryVerdict::worse) return {};
+  return fmt::format("{}, {} of {} before the update", figures_words(figures), against_usual.old_failed(),
+                     against_usual.old_requests());
+}
+
+std::string why_slow(const CanaryFigures& figures, const AnswerTimes& times, double max_slowdown) {
+  constexpr std::uint64_t kTimedLeast = 30;
+  constexpr double kUnnoticed_ms = 100;
+  if (max_slowdown == 0 || std::min(figures.requests(), figures.old_requests()) < kTimedLeast) return {};
+  const double new_ms = times.new_ms / static_cast<double>(figures.requests());
+  const double old_ms = times.old_ms / static_cast<double>(figures.old_requests());
+  if (new_ms <= std::max(old_ms * max_slowdown, old_ms + kUnnoticed_ms)) return {};
+  return fmt::format("the new tasks answer in {:.0f} ms, the old ones in {:.0f} ms", new_ms, old_ms);
+}
+
 std::string figures_words(const CanaryFigures& figures) {
   return fmt::format("{} of {} requests failed, {} of {} on the old tasks", figures.failed(), figures.requests(),
                      figures.old_failed(), figures.old_requests());

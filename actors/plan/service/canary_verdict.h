@@ -27,6 +27,15 @@ std::uint64_t requests_needed(double max_errors);
 // The chance that the new tasks get as many of the failures or more, if both versions are equal.
 double fisher_chance(const CanaryFigures& figures);
 
+struct AnswerTimes {
+  double new_ms = 0, old_ms = 0;  // sums for all requests
+};
+// At the end of a step: why the new version does not work, although it may fail no more than the old one; empty: it
+// does. `against_usual`: `figures` with the requests from before the update in place of the old tasks'.
+std::string why_broken(const CanaryFigures& figures, const CanaryFigures& against_usual, double max_errors);
+// Likewise. `max_slowdown`: the factor by which the mean time may exceed that of the old tasks; 0: any.
+std::string why_slow(const CanaryFigures& figures, const AnswerTimes& times, double max_slowdown);
+
 // "19 of 40 requests failed, 0 of 361 on the old tasks"
 std::string figures_words(const CanaryFigures& figures);
 

@@ -25,6 +25,7 @@ void CanaryWatch::follow(const Service& service, std::int64_t now_ns) {
   since_ns_ = now_ns;
   failed_at_ns_ = 0;
   figures_.Clear();
+  times_ = {};
   new_unanswered_.clear();
   old_unanswered_.clear();
   if (!step) reporters_.clear();
@@ -36,6 +37,17 @@ void CanaryWatch::on_report(const std::string& node_name) {
   if (now_ns_ - reporter.heard_ns > kReporterSilence_ns)
     reporter.missed_ns += now_ns_ - std::max(reporter.heard_ns, since_ns_);
   reporter.heard_ns = now_ns_;
+}
+
+void CanaryWatch::set_usual(std::uint64_t requests, std::uint64_t failed) {
+  if (!usual_) usual_.emplace(requests, failed);
+}
+
+CanaryFigures CanaryWatch::against_usual() const {
+  CanaryFigures figures = figures_;
+  figures.set_old_requests(usual_ ? usual_->first : 0);
+  figures.set_old_failed(usual_ ? usual_->second : 0);
+  return figures;
 }
 
 void CanaryWatch::expect_entry_nodes(const Service& service, const std::vector<const Node*>& nodes) {
@@ -65,11 +77,14 @@ void CanaryWatch::count(const Service& service, const TaskWithSpec& task, const 
   const std::uint64_t requests = std::min(traffic.requests(), kReportedRequestsMax);
   const std::uint64_t failed = std::min(traffic.failed(), requests);
   const std::uint64_t unanswered = std::min(traffic.unanswered(), kReportedRequestsMax);
+  const double took_ms = static_cast<double>(requests) * traffic.answer_ms();
   if (!canary::has_task(service, *task.task)) {
+    times_.old_ms += took_ms;
     old_unanswered_[traffic.task_id()] = unanswered;
     figures_.set_old_requests(figures_.old_requests() + requests);
     figures_.set_old_failed(figures_.old_failed() + failed);
   } else if (!tasks_dirty(*task.spec, service) || only_placement_differs(*task.spec, service)) {
+    times_.new_ms += took_ms;
     figures_.set_requests(figures_.requests() + requests);
     figures_.set_failed(figures_.failed() + failed);
     if (failed > 0) failed_at_ns_ = now_ns_;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "actors/plan/service/canary_verdict.h"
 #include "actors/plan/service/slots.h"
 #include "events/proto/canary.pb.h"
 #include "events/proto/routes.pb.h"
@@ -24,11 +25,15 @@ class CanaryWatch {
   void count(const Service& service, const TaskWithSpec& task, const TaskTraffic& traffic);
   // Each entry node that knows of the canary reports once a second, also without requests.
   void on_report(const std::string& node_name);
+  // Only the first call counts, so these are requests from before the update.
+  void set_usual(std::uint64_t requests, std::uint64_t failed);
   // For a new watch, after follow(). If a step is under way, the entry nodes got its share from a former leader, so
   // they count as silent until they report. Those that were down before the update do not.
   void expect_entry_nodes(const Service& service, const std::vector<const Node*>& nodes);
 
   const CanaryFigures& figures() const { return figures_; }
+  CanaryFigures against_usual() const;  // with the requests from before the update in place of the old tasks'
+  const AnswerTimes& times() const { return times_; }
   CanaryFigures with_unanswered_failed() const;  // as they would be if all open requests failed
   std::int64_t since_ns() const { return since_ns_; }
   std::int64_t failed_at_ns() const { return failed_at_ns_; }  // when a new task last failed a request; 0: never
@@ -42,6 +47,8 @@ class CanaryWatch {
   std::optional<std::pair<std::int64_t, std::uint32_t>> step_;  // the start of the update, and the step that is watched
   std::int64_t since_ns_ = 0, now_ns_ = 0, failed_at_ns_ = 0;
   CanaryFigures figures_;
+  AnswerTimes times_;
+  std::optional<std::pair<std::uint64_t, std::uint64_t>> usual_;          // requests, and how many have failed
   std::map<std::string, std::uint64_t> new_unanswered_, old_unanswered_;  // by task
   std::map<std::string, Reporter> reporters_;                             // by the name of the node
 };

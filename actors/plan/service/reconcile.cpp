@@ -8,6 +8,7 @@
 #include "actors/plan/service/reconciler.h"
 #include "actors/plan/service/restart.h"
 #include "actors/plan/service/roll_out.h"
+#include "actors/plan/service/start_order.h"
 #include "events/domain/image_pins.h"
 #include "events/domain/restart_delay.h"
 #include "events/domain/service.h"
@@ -285,7 +286,7 @@ void Reconciler::settle(const Slot& slot) {
   for (const TaskWithSpec& entry : slot.tasks) {
     if (entry.task == best->task || !live(*entry.task) || astray(entry)) continue;
     const bool is_replaced = entry.task->id() == best->task->replaces();
-    const bool waits = waits_for_image(entry, *best);
+    const bool waits = waits_for_image(entry, *best) || waits_for_others(entry, *best);
     if (!waits && outlived(entry, *best)) {
       desire(*entry.task, TASK_SHUTDOWN, why_outlived(entry, *best));
       first_in_line = first_in_line && (is_replaced || !running(*entry.task));  // promotion() sees it in the next plan
@@ -332,6 +333,13 @@ bool Reconciler::waits_for_image(const TaskWithSpec& old, const TaskWithSpec& ne
   return dirty_(old) && running(*old.task) && next.task->desired() < up() && status.state() < TASK_READY && !is_stuck &&
          !starts_first() &&
          image_pins::pin_or_name(old.spec->spec().task()) != image_pins::pin_or_name(next.spec->spec().task());
+}
+
+// The old task also runs while the new one waits for other services, such as a migration that may fail.
+bool Reconciler::waits_for_others(const TaskWithSpec& old, const TaskWithSpec& next) const {
+  const TaskStatus& status = next.task->status();
+  return status.state() <= TASK_PENDING && dirty_(old) && running(*old.task) &&
+         (status.error().empty() || waited_for_service(*next.task)) && !service::depends_on(spec_).empty();
 }
 
 bool Reconciler::outlived(const TaskWithSpec& other, const TaskWithSpec& best) {

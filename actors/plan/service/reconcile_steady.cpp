@@ -33,8 +33,7 @@ bool Reconciler::runs_steadily(const Slot& slot, const TaskWithSpec& holder) con
   const auto has_failed = [&](const TaskWithSpec& b) {
     return plan::is_new(service, *b.task) && ended_by_itself(*b.task);
   };
-  const bool rests =
-      plan::is_new(service, task) && in_.now_ns < task.running_since_ns() + policy_of(service).delay_ns();
+  const bool rests = plan::is_new(service, task) && in_.now_ns < task.running_since_ns() + rest_ns(service, task);
   return !rests && std::ranges::none_of(slot.tasks, has_failed);
 }
 

@@ -109,6 +109,7 @@ class Reconciler {
   static bool better(const Task& a, const Task& b);
   static bool comes_after(const Task& other, const Task& best);
   bool waits_for_image(const TaskWithSpec& old, const TaskWithSpec& next) const;
+  bool waits_for_others(const TaskWithSpec& old, const TaskWithSpec& next) const;
   bool outlived(const TaskWithSpec& other, const TaskWithSpec& best);
   bool makes_room(const TaskWithSpec& old, const TaskWithSpec& waiting);
   bool takes_its_place(const TaskWithSpec& old, const TaskWithSpec& waiting);

@@ -52,9 +52,12 @@ bool is_of_update(const View& view, const Task& task, const ServiceSpec& spec, c
 }
 
 TaskError waits_for_update(const View& view, const Task& task, const ServiceSpec& spec) {
+  const ServicePtr own = view.service(task.service_id());
+  const bool goes_back = own && own->update_status().state() >= UpdateStatus::ROLLBACK_STARTED;
   for (const service::Dependency& each : service::dependencies(spec)) {
-    const ServicePtr other = each.restart ? find_dependency(view, spec, each.name) : nullptr;
-    if (!other || leads_to_service(view, other, task.service_id())) continue;
+    const ServicePtr other = find_dependency(view, spec, each.name);
+    const bool is_step = other && !goes_back && service::is_job(other->spec()) && !service::cron_of(other->spec());
+    if (!other || !(each.restart || is_step) || leads_to_service(view, other, task.service_id())) continue;
     const std::vector<TaskPtr> tasks = view.tasks_of_service(other->id());
     // An update is completed only after its time of monitoring, so the tasks decide.
     const bool is_updating =

@@ -5,7 +5,8 @@
 //             dependency has tasks that are to run, and none that runs. Jobs do not run again, so their own
 //             dependencies take their place. Services that depend on each other do not wait for each other.
 //   updated   its spec differs from that of the former task, whether or not that was lost. It waits for dependencies
-//             with the option `restart` until these are updated and up.
+//             with the option `restart` until these are updated and up. Except in a rollback, it also waits for jobs
+//             without a schedule.
 // After a power cut the log shows tasks as running until their nodes report. So a task counts only if its node has
 // opened a session with this leader, and has had time to report. Pure.
 #pragma once

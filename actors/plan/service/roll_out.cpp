@@ -164,11 +164,12 @@ bool judge_failures(const Service& service, const std::vector<SlotFacts>& seen, 
   return true;
 }
 
-// Slots taken up by this roll-out at the moment: coming up, or done for less than the delay between groups.
+// Slots taken up by this roll-out at the moment: coming up, or done for less than rest_ns().
 std::size_t busy(const std::vector<SlotFacts>& seen, const Service& service, std::int64_t now_ns, RollOut& out) {
-  const std::int64_t delay = policy_of(service).delay_ns();
   std::size_t count = 0;
   for (const SlotFacts& facts : seen) {
+    const bool may_fail = facts.first_new != nullptr && !facts.gave_up;
+    const std::int64_t delay = may_fail ? rest_ns(service, *facts.first_new) : policy_of(service).delay_ns();
     const std::int64_t rested_at = done_at(facts) + delay;
     const bool resting = done_at(facts) != 0 && now_ns < rested_at;
     if (facts.coming || resting) ++count;
@@ -246,6 +247,14 @@ bool is_new(const Service& service, const Task& task) {
   return task.spec_version() == service.spec_version() ||
          (task.created_at_ns() > began && service.update_status().state() == UpdateStatus::UPDATING &&
           !service.has_canary());
+}
+
+// The first group passes its monitor time before more is replaced. So only that group is created within this time.
+std::int64_t rest_ns(const Service& service, const Task& task) {
+  const UpdateConfig& policy = policy_of(service);
+  const bool is_first = task.created_at_ns() < service.update_status().started_at_ns() + monitor_ns(policy);
+  const bool is_judged = !rolling_back(service) && policy.failure_action() != UpdateConfig::CONTINUE;
+  return std::max(policy.delay_ns(), is_first && is_judged ? monitor_ns(policy) : 0);
 }
 
 RollOut roll_out(const Service& service, const std::vector<Slot>& slots, const IsDirty& is_dirty, std::int64_t now_ns) {

@@ -38,6 +38,8 @@ bool is_paused(const Service& service);
 bool is_rolling(const Service& service);  // either
 // Was the task created in the service's last roll-out?
 bool is_new(const Service& service, const Task& task);
+// For how long after its start such a task keeps the next slot from being replaced.
+std::int64_t rest_ns(const Service& service, const Task& task);
 // The policy in force: the rollback's while rolling back.
 const UpdateConfig& policy_of(const Service& service);
 

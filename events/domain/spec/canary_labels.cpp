@@ -78,8 +78,14 @@ Result<void> parse_option(const Label& label, Policy& policy) {
     policy.max_errors = *percent / 100;
     return {};
   }
+  if (key == "max-slowdown") {
+    std::string_view rest = value;
+    policy.max_slowdown = take_number(rest).value_or(0);
+    if (value == "off" || (policy.max_slowdown > 1 && (rest.empty() || rest == "x"))) return {};
+    return refuse_label(label.key(), "must be a factor above 1, or off, not '" + value + "'");
+  }
   if (key != "low-traffic")
-    return refuse_label(label.key(), "is not known; there are skein.canary.max-errors and skein.canary.low-traffic");
+    return refuse_label(label.key(), "is not known; there are skein.canary.max-errors, max-slowdown and low-traffic");
   if (value != "continue" && value != "wait")
     return refuse_label(label.key(), "must be continue or wait, not '" + value + "'");
   policy.waits_for_traffic = value == "wait";

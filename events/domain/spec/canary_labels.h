@@ -2,6 +2,7 @@
 //
 //   skein.canary              "10%:2m,50%:manual"  steps: a share of the requests, and how long; "manual" is one step
 //   skein.canary.max-errors   "1%"                 by how much the new tasks' share of errors may exceed the old ones'
+//   skein.canary.max-slowdown "3" | "off"          how many times as long their answers may take
 //   skein.canary.low-traffic  "continue" | "wait"  after a step that has had too few requests to show that
 // Pure.
 #pragma once
@@ -25,6 +26,7 @@ struct Policy {
   std::vector<Step> steps;  // at least one
   double max_errors = 0.01;
   bool waits_for_traffic = false;
+  double max_slowdown = 3;  // 0: any
 };
 
 // Refused: a malformed value; an unknown key; a service whose old and new task cannot run side by side.

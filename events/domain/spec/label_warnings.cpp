@@ -21,10 +21,17 @@ constexpr std::size_t kLabelWarningsMax = 10;
 using LabelList = google::protobuf::RepeatedPtrField<Label>;
 
 const std::vector<std::string>& own_label_keys() {
-  static const std::vector<std::string> kKeys{
-      "skein.backup.skip", "skein.canary",     "skein.canary.low-traffic", "skein.canary.max-errors",
-      "skein.cron",        "skein.depends-on", "skein.failover-after",     "skein.failure-output",
-      "skein.rebalance",   "skein.volumes"};
+  static const std::vector<std::string> kKeys{"skein.backup.skip",
+                                              "skein.canary",
+                                              "skein.canary.low-traffic",
+                                              "skein.canary.max-errors",
+                                              "skein.canary.max-slowdown",
+                                              "skein.cron",
+                                              "skein.depends-on",
+                                              "skein.failover-after",
+                                              "skein.failure-output",
+                                              "skein.rebalance",
+                                              "skein.volumes"};
   return kKeys;
 }
 

@@ -56,6 +56,18 @@ TEST(CanaryVerdicts, TheLimitAndChanceBothCount) {
   EXPECT_EQ(judge_requests(counted(0, 300, 0, 2700), 0.01), CanaryVerdict::good);
 }
 
+TEST(CanaryVerdicts, AVersionThatFailsLikeTheOldOneOrIsSlowDoesNotPass) {
+  EXPECT_EQ(why_broken(counted(726, 726, 700, 700), counted(726, 726, 0, 0), 0.01),
+            "726 of 726 requests failed, 700 of 700 on the old tasks, 0 of 0 before the update");
+  EXPECT_NE(why_broken(counted(70, 700, 70, 700), counted(70, 700, 1, 5000), 0.01), "");
+  EXPECT_EQ(why_broken(counted(70, 700, 70, 700), counted(70, 700, 500, 5000), 0.01), "") << "as usual";
+  const CanaryFigures figures = counted(0, 100, 0, 1000);
+  EXPECT_EQ(why_slow(figures, {100 * 400.0, 1000 * 20.0}, 3), "the new tasks answer in 400 ms, the old ones in 20 ms");
+  EXPECT_EQ(why_slow(figures, {100 * 400.0, 1000 * 200.0}, 3), "");
+  EXPECT_EQ(why_slow(figures, {100 * 50.0, 1000 * 1.0}, 3), "") << "nobody notices";
+  EXPECT_EQ(why_slow(figures, {100 * 400.0, 1000 * 20.0}, 0), "");
+}
+
 TEST(CanaryRollouts, OneFailureInFiveIsRolledBackBeforeFivePercentOfTenMinutes) {
   for (const std::uint64_t rate : {3U, 20U, 500U}) {
     std::uint64_t most = 0;

@@ -435,7 +435,7 @@ class SkeinBuildTest(Builds):
             web = {"build": build, "stop_signal": "KILL", "secrets": ["both"]}
             with open(folder + "/stack.yml", "w", encoding="utf-8") as file:
                 json.dump({"services": {"web": web}, "secrets": secrets}, file)
-            node.skein("stack", "deploy", "--build", "-c", folder + "/stack.yml", "shop", status=status)
+            node.skein("stack", "deploy", "-d", "--build", "-c", folder + "/stack.yml", "shop", status=status)
             return node.get("/services/shop_web")["Spec"]["TaskTemplate"]["ContainerSpec"]["Image"]
         first = deploy({"args": {"V": "1"}})
         self.assertRegex(first, "^shop_web:[0-9a-f]{12}$")
@@ -455,7 +455,7 @@ class SkeinBuildTest(Builds):
             services = {"app": service("FROM own-base"), "api": service("ARG OF=own\nFROM docker.io/$${OF}-base"),
                         "base": service("FROM scratch\nLABEL v=" + version, image="own-base")}
             folder = self.folder({"stack.yml": file_of(json.dumps({"services": services}))})
-            self.node.skein("stack", "deploy", "--build", "-c", folder + "/stack.yml", "layers")
+            self.node.skein("stack", "deploy", "-d", "--build", "-c", folder + "/stack.yml", "layers")
             for image in ("layers_app:latest", "layers_api:latest"):
                 self.assertEqual(self.node.docker("inspect", "-f", "{{.Config.Labels.v}}", image), version)
 

@@ -138,7 +138,7 @@ class CanaryTest(unittest.TestCase):
         self.wait_for_canary("new tasks get 0%")
         node.skein("service", "update", "-d", "--constraint-add", "node.role==manager", "web")
         self.assertEqual(self.versions(80), {"old": 40})
-        self.assertIn("is one after the revert", node.skein("revert", "--yes", "--service", "web"))
+        self.assertIn("is one after the revert", node.skein("revert", "-d", "--yes", "--service", "web"))
         self.wait_for_canary("new tasks get 0%")
         self.assertEqual(self.versions(80), {"old": 40})
 
@@ -153,13 +153,13 @@ class CanaryTest(unittest.TestCase):
         before = {task["ID"] for task in node.wait_running("web", 2)}
         node.skein("service", "update", "-d", "--env-add", "VERSION=new", "web")
         self.wait_for_canary("new tasks get 0%")
-        node.skein("revert", "--yes", "--service", "web")
+        node.skein("revert", "-d", "--yes", "--service", "web")
 
         def running() -> list[tuple[bool, list[str]]]:
             return sorted((task["ID"] in before, task["Spec"]["ContainerSpec"]["Env"]) for task in node.tasks("web"))
         wait_until(lambda: running() == [(True, ["VERSION=old"])] * 2,
                    lambda: "both slots keep their old tasks: %s" % running())
-        self.assertIn("is one after the revert", node.skein("revert", "--yes", "--service", "web"))
+        self.assertIn("is one after the revert", node.skein("revert", "-d", "--yes", "--service", "web"))
         self.wait_for_canary("new tasks get 0%")
         self.assertEqual(self.versions(80), {"old": 40})
 
@@ -219,7 +219,7 @@ class CanaryTest(unittest.TestCase):
         wait_until(lambda: self.versions(80, 4) == {"third": 4}, "the promoted version")
         said = node.skein("rehearse", "docker", "service", "update", "--quiet", "--env-add", "VERSION=fourth", "web")
         self.assertIn("web: 1 tasks start, 1 stop; a rehearsal leaves out the canary", said + node.stderr)
-        node.skein("revert", "--yes", "--service", "web", "--to", index)
+        node.skein("revert", "-d", "--yes", "--service", "web", "--to", index)
         wait_until(lambda: self.versions(80, 4) == {"new": 4}, lambda: json.dumps(self.service()))
 
 

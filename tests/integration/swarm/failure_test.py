@@ -75,7 +75,7 @@ class ImagesThatRanTest(unittest.TestCase):
                 json.dump({"version": "3.8", "services": {"web": {
                     "image": APP, "stop_signal": "SIGKILL",
                     "deploy": {"placement": {"constraints": ["node.labels.app==1"]}}}}}, file)
-            deploy = ("stack", "deploy", "--resolve-image", "never", "-c", stack, "shop")
+            deploy = ("stack", "deploy", "-d", "--resolve-image", "never", "-c", stack, "shop")
             manager.docker(*deploy)
             manager.wait_running("shop_web", 1, 60)
             good = manager.skein("tag", "good").split()[-1]
@@ -94,7 +94,7 @@ class ImagesThatRanTest(unittest.TestCase):
             # The service returns on a node that has never had the old image.
             manager.docker("node", "update", "--label-add", "app=1", "node3")
             manager.docker("node", "update", "--availability", "pause", "node2")
-            manager.skein("revert", "--to", good, "--stack", "shop", "--yes")
+            manager.skein("revert", "-d", "--to", good, "--stack", "shop", "--yes")
             wait_for_contents(nodes, "shop_web", ["old"])
             self.assertNotIn(old[7:], manager.docker("service", "inspect", "shop_web"))
             self.assertEqual(other.docker("run", "--rm", APP, "sh", "-c", "echo $CONTENT"), "new")
@@ -124,7 +124,7 @@ class ImagesThatRanTest(unittest.TestCase):
             self.assertRegex(node.skein("image", "prune", "-af"), "kept: %s: tag good needs it" % old)
             self.assertEqual(images(node), {old})
             node.docker("rmi", old)
-            node.skein("revert", "--to", "good", "--service", "web", "--yes")
+            node.skein("revert", "-d", "--to", "good", "--service", "web", "--yes")
             wait_for_contents([node], "web", ["old"])
             node.docker("service", "update", "-d", "--force", "--no-resolve-image", "web")
             wait_for_contents([node], "web", ["new"])

@@ -147,7 +147,7 @@ class OneImageTest(unittest.TestCase):
         with open(path, "w", encoding="utf-8") as file:
             json.dump({"version": "3.8", "services": {"web": {"image": self.name, "deploy": {
                 "mode": "global", "update_config": {"parallelism": 0}}}}}, file)
-        deploy = ("stack", "deploy", "-c", path, "shop")
+        deploy = ("stack", "deploy", "-d", "-c", path, "shop")
         stranger = self.push("stranger")
         for client in (self.manager.docker, self.manager.skein):
             own = build(self.manager, self.name, client.__name__)

@@ -61,7 +61,7 @@ class RebuildTest(unittest.TestCase):
         project.mkdir()
         (project / "Dockerfile").write_text("FROM %s\nRUN echo built >/mark\nCMD exec sleep 1000\n" % shell_image.NAME)
         (project / "compose.yml").write_text(STACK)
-        second.skein("stack", "deploy", "--build", "-c", str(project / "compose.yml"), "shop")
+        second.skein("stack", "deploy", "-d", "--build", "-c", str(project / "compose.yml"), "shop")
         inside(worker, "shop_db", "echo plain >/rows/t; chown 70:71 /rows /rows/t; echo copied >/copied/t")
         file = self.repository(first)
         first.skein("backup", "--now")

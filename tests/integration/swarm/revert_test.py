@@ -81,7 +81,7 @@ class RevertTest(unittest.TestCase):
             host.docker("tag", "skein/whoami:2", "shop/web:live")
         asked.docker("stack", "rm", "shop")
         with subprocess.Popen([binary("skein"), "-H", "unix://%s/control.sock" % asked.exec_root, "--reason", "oops",
-                               "revert", "--stack", "shop", "--yes", "--format", "json"], stdout=subprocess.PIPE,
+                               "revert", "-d", "--stack", "shop", "--yes", "--format", "json"], stdout=subprocess.PIPE,
                               stderr=subprocess.DEVNULL, text=True) as revert:
             wait_until(lambda: asked.skein("log", "tail", "--filter", "type=RevertBegun"), "the revert begins")
             leader.kill()
@@ -93,10 +93,11 @@ class RevertTest(unittest.TestCase):
         self.assertFalse(os.path.exists("/proc/%d" % old_task["Status"]["ContainerStatus"]["PID"]))
         asked.wait_running("shop_web", 2)
         self.assertEqual(self.version(asked), "Version: 1", "the image that ran, although its name has moved")
-        self.assertIn("revert", asked.skein("why", "shop_db.1").splitlines()[0])
+        self.assertIn("revert", "-d", asked.skein("why", "shop_db.1").splitlines()[0])
 
-        self.assertIn("Nothing to change.", third.skein("revert", "--stack", "shop", "--to", str(done["to"]["index"])))
-        third.skein("revert", "--command", done["revert"][:12], "--yes")
+        self.assertIn("Nothing to change.", third.skein("revert", "-d", "--stack", "shop", "--to",
+                                                        str(done["to"]["index"])))
+        third.skein("revert", "-d", "--command", done["revert"][:12], "--yes")
         self.assertEqual(third.docker("stack", "ls", "--format", "{{.Name}}"), "")
         for host in hosts:
             self.assertIn("the chain is intact", host.skein("log", "verify", "--deep"))
@@ -110,7 +111,7 @@ class RevertTest(unittest.TestCase):
         node.docker("service", "scale", "--detach", "blog_web=2")
         both = {task["ID"] for task in node.wait_running("blog_web", 2)}
         self.assertIn(first["ID"], both)
-        self.assertNotIn("restarts tasks", node.skein("revert", "--stack", "blog", "--yes"))
+        self.assertNotIn("restarts tasks", node.skein("revert", "-d", "--stack", "blog", "--yes"))
         kept = node.wait_running("blog_web", 1)[0]["ID"]
         self.assertIn(kept, both)
 
@@ -142,7 +143,7 @@ class RevertTest(unittest.TestCase):
             """The hotfix comes while the revert waits for the task of STACK_m. -> the id of the revert"""
             node.create(stack + "_m", *flags, "--stop-signal", "SIGWINCH", "--stop-grace-period", "1h")
             container = node.wait_running(stack + "_m", 1)[0]["Status"]["ContainerStatus"]
-            words = ["revert", "--stack", stack, "--to", index, "--yes", "--format", "json"]
+            words = ["revert", "-d", "--stack", stack, "--to", index, "--yes", "--format", "json"]
             with subprocess.Popen([binary("skein"), "-H", "unix://%s/control.sock" % node.exec_root, *words],
                                   stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as revert:
                 try:
@@ -159,14 +160,14 @@ class RevertTest(unittest.TestCase):
         node.docker("service", "rm", "one_m")
         stopped = revert_with_hotfix("one", index, [*label, "--mode", "global"], "one_z")
         self.assertEqual(variable("one_a"), ["V=1"])
-        node.skein("revert", "--yes", "--command", stopped)
+        node.skein("revert", "-d", "--yes", "--command", stopped)
         self.assertEqual((variable("one_a"), variable("one_z")), (["V=2"], ["V=hotfix"]))
 
         # A network is removed after all updates.
         index, label = change_stack("two", "two_a")
         node.docker("network", "create", "--driver", "overlay", *label, "two_net")
         done = revert_with_hotfix("two", index, [*label, "--network", "two_net"], "two_a")
-        node.skein("revert", "--yes", "--command", done, status=1)
+        node.skein("revert", "-d", "--yes", "--command", done, status=1)
         self.assertIn("service two_a has changed since that command", node.stderr)
         self.assertEqual(variable("two_a"), ["V=hotfix"])
         self.assertIn("commands that were given while it ran", node.skein("revert", "--stack", "two", "--plan"))
@@ -182,7 +183,8 @@ class RevertTest(unittest.TestCase):
         node.docker("service", "rm", "shop_m")
         node.create("shop_m", *label, "--mode", "global", "--stop-signal", "SIGWINCH", "--stop-grace-period", "1h")
         container = node.wait_running("shop_m", 1)[0]["Status"]["ContainerStatus"]
-        with subprocess.Popen([binary("skein"), "-H", "unix://%s/control.sock" % node.exec_root, "revert", "--stack",
+        with subprocess.Popen([binary("skein"), "-H", "unix://%s/control.sock" % node.exec_root, "revert", "-d",
+                               "--stack",
                                "shop", "--to", "good", "--yes", "--format", "json"], stdout=subprocess.PIPE,
                               stderr=subprocess.DEVNULL, text=True) as revert:
             try:
@@ -210,7 +212,8 @@ class RevertTest(unittest.TestCase):
         self.assertIn("replicas: 1 -> 2", plan)
         self.assertNotIn("swordfish", plan)
         self.assertIn("swordfish", node.skein("revert", "--stack", "shop", "--plan", "--show-values"))
-        asked = subprocess.run([binary("skein"), "-H", "unix://%s/control.sock" % node.exec_root, "revert", "--stack",
+        asked = subprocess.run([binary("skein"), "-H", "unix://%s/control.sock" % node.exec_root, "revert", "-d",
+                                "--stack",
                                 "shop"], input="\n", capture_output=True, text=True, check=False, timeout=60)
         self.assertEqual((asked.returncode, asked.stdout.splitlines()[-1]), (1, "Revert? [y/N] "))
         for words in ([], ["--stack", ""], ["--stack", "shop", "--service", "x"], ["--to", "soon"], ["--to", "99999"],
@@ -220,7 +223,7 @@ class RevertTest(unittest.TestCase):
         self.assertIn("a rehearsal has no history", node.stderr)
         for denied in ("service update", "revert"):
             self.set_rules(node, [{"deny": [denied], "labels": ["tier=prod"]}])
-            node.skein("revert", "--stack", "shop", "--yes", status=1)
+            node.skein("revert", "-d", "--stack", "shop", "--yes", status=1)
             self.assertIn('does not let root do "%s"' % denied, node.stderr)
         self.set_rules(node, [])
         self.assertEqual(self.specs(node), after)
@@ -232,16 +235,16 @@ class RevertTest(unittest.TestCase):
 
         wait_until(lambda: node.get("/services/shop_db")["UpdateStatus"]["State"] == "completed", "the update ends")
         node.skein("log", "erase", "--service", "shop_db", "--yes")
-        node.skein("revert", "--stack", "shop", "--yes", status=1)
+        node.skein("revert", "-d", "--stack", "shop", "--yes", status=1)
         self.assertRegex(node.stderr, "cannot update service shop_db: .*erased")
 
         node.docker("service", "rm", "shop_web")
         wait_until(lambda: "shop_web" not in node.docker("ps", "-a"), "its containers are gone")
         node.docker("rmi", "shop/web:live", "skein/whoami:2")
         node.docker("tag", "skein/whoami:1", "shop/web:live")
-        node.skein("revert", "--service", "shop_web", "--yes", status=1)
+        node.skein("revert", "-d", "--service", "shop_web", "--yes", status=1)
         self.assertIn("no node has the image shop/web:live", node.stderr)
-        node.skein("revert", "--service", "shop_web", "--yes", "--current-images")
+        node.skein("revert", "-d", "--service", "shop_web", "--yes", "--current-images")
         self.assertEqual(self.version(node), "Version: 1")
 
     def set_rules(self, node, rules):
@@ -256,5 +259,5 @@ class RevertTest(unittest.TestCase):
         node.create("web", "--replicas", "0")
         service = node.get("/services/web")
         node.docker("service", "rm", "web")
-        node.skein("revert", "--yes", "--service", service["ID"][:12], "--to", str(service["Version"]["Index"]))
+        node.skein("revert", "-d", "--yes", "--service", service["ID"][:12], "--to", str(service["Version"]["Index"]))
         self.assertEqual(node.get("/services/web")["Spec"], service["Spec"])

@@ -383,7 +383,7 @@ class RoutesTest(unittest.TestCase):
                                   "--label-rm skein.http.extra.host --label-rm skein.http.extra.port shop")
         for line in ("route new.test ends", "route shop.test gets allow=::1"):
             self.assertIn(line, said + self.manager.stderr)
-        self.manager.skein("revert", "--yes", "--service", "shop", "--to", before)
+        self.manager.skein("revert", "-d", "--yes", "--service", "shop", "--to", before)
         self.client.wait_for(self.worker, "new.test", status=404)
 
 

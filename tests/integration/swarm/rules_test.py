@@ -223,7 +223,7 @@ class RulesTest(unittest.TestCase):
             self.denied("network connect p-net box", "")
             self.denied("setting set backup.secret p-secret", "secret p-secret", node.skein)
             self.denied("build --network p-net " + context, "network p-net", node.skein)
-            said = node.skein("revert", "--service", "had-it", "--to", before, "--yes", status=1) + node.stderr
+            said = node.skein("revert", "-d", "--service", "had-it", "--to", before, "--yes", status=1) + node.stderr
             self.assertIn("secret p-secret: a rule", said)
         node.create("other", "--replicas", "0", "--secret", "free-secret", "--mount", "src=free,dst=/d", image=image)
         node.docker("service", "rm", "other")

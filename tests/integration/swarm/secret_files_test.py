@@ -69,7 +69,7 @@ class SecretFilesTest(unittest.TestCase):
         node.wait_running("app", 1)
         node.docker("service", "rm", "app")
         node.skein("secret", "update", "word", "-", typed="rotated")
-        self.assertIn("it gets the new content of secret word", node.skein("revert", "--service", "app", "--yes"))
+        self.assertIn("it gets the new content of secret word", node.skein("revert", "-d", "--service", "app", "--yes"))
         container = node.wait_running("app", 1)[0]["Status"]["ContainerStatus"]["ContainerID"]
         self.assertEqual(node.docker("exec", container, "cat", "/run/secrets/word"), "rotated")
 
@@ -83,7 +83,7 @@ class SecretFilesTest(unittest.TestCase):
         node.skein("tag", "before")
         node.docker("service", "rm", "app")
         node.skein("secret", "update", "word", "-", typed="rotated")
-        node.skein("revert", "--service", "app", "--to", "before", "--yes")
+        node.skein("revert", "-d", "--service", "app", "--to", "before", "--yes")
         container = node.wait_running("app", 1)[0]["Status"]["ContainerStatus"]["ContainerID"]
         self.assertEqual(node.docker("exec", container, "cat", "/run/secrets/word"), "rotated")
 

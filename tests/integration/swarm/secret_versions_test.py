@@ -55,7 +55,7 @@ class SecretVersionsTest(unittest.TestCase):
     def deployment(self, stack, password, config="c1", release="1"):
         self.write("pw", password)
         self.write("conf", config)
-        return ["stack", "deploy", "--resolve-image", "never", "-c",
+        return ["stack", "deploy", "-d", "--resolve-image", "never", "-c",
                 self.write("stack.yml", STACK % (shell_image.NAME, release)), stack]
 
     def wait_for_files(self, service, expected, count=1):
@@ -199,13 +199,13 @@ class SecretVersionsTest(unittest.TestCase):
         node.skein("tag", "created")
         self.addCleanup(node.skein, "tag", "rm", "created")
         node.docker("secret", "rm", "back_pw")
-        node.skein("revert", "--stack", "back", "--to", "created", "--yes")
+        node.skein("revert", "-d", "--stack", "back", "--to", "created", "--yes")
         ids.append(node.docker("secret", "inspect", "-f", "{{.ID}}", "back_pw"))
         node.skein("secret", "update", "back_pw", self.write("new", "other"))
         form = "{{.ShortID}} {{.Version}} {{.State}} {{.Content}}"
         self.assertEqual(node.skein("secret", "versions", "--format", form, "back_pw").splitlines(),
                          [ids[0][:12] + " 1 removed A", ids[1][:12] + " 1 replaced A", ids[1][:12] + " 2 current B"])
-        node.skein("revert", "--stack", "back", "--to", "created", "--yes")
+        node.skein("revert", "-d", "--stack", "back", "--to", "created", "--yes")
         self.assertEqual(node.skein("secret", "purge", "back_pw"), "back_pw: the old versions were destroyed, but the "
                          "current version has the content of one and keeps it")
         self.assertEqual(self.versions("back_pw"), ["3 current"])

@@ -73,7 +73,8 @@ class UndoDataTest(unittest.TestCase):
         self.begin_slow_database()
         node.create("unrelated", "--replicas", "0")
         client = copy.copy(node)  # for a stderr of its own
-        undo = self.background.submit(client.skein, "revert", "--service", "slow_db", "--with-data", "--yes", status=1)
+        undo = self.background.submit(client.skein, "revert", "-d", "--service", "slow_db", "--with-data", "--yes",
+                                      status=1)
         self.wait_for_restore()
         node.skein("volume", "move", "--cancel", "data")
         undo.result()
@@ -111,7 +112,8 @@ class UndoDataTest(unittest.TestCase):
         node.wait_running("slow", 1, 60)
         client = copy.copy(node)  # for a stderr of its own
         with ThreadPoolExecutor() as background:
-            undo = background.submit(client.skein, "revert", "--stack", "shop", "--to", "good", "--with-data", "--yes",
+            undo = background.submit(client.skein, "revert", "-d", "--stack", "shop", "--to", "good", "--with-data",
+                                     "--yes",
                                      status=1)
             wait_until(lambda: "slow" not in node.docker("service", "ls"), "the revert waits for that service's task")
             node.skein("volume", "move", "data", node.name, status=1)
@@ -134,7 +136,7 @@ class UndoDataTest(unittest.TestCase):
         self.end_stopping_task()
         restore.result()
         self.shell("slow_db", "echo $V >>/store/rows")
-        node.skein("revert", "--service", "slow_db", "--with-data", "--yes")
+        node.skein("revert", "-d", "--service", "slow_db", "--with-data", "--yes")
         self.assertEqual(self.shell("slow_db", "echo $V; cat /store/rows").split(), ["2", "1"])
 
     def test_a_revert_is_not_undone_with_an_older_snapshot(self):
@@ -142,10 +144,10 @@ class UndoDataTest(unittest.TestCase):
         self.deploy("exec sleep 1000")
         self.shell("shop_db", "true")
         node.docker("service", "update", "--update-monitor", "1ms", "-q", "--env-add", "V=2", "shop_db")
-        node.skein("revert", "--service", "shop_db", "--with-data", "--yes")
+        node.skein("revert", "-d", "--service", "shop_db", "--with-data", "--yes")
         self.shell("shop_db", "true")
         node.skein("volume", "snapshot", "rm", "shop_data@2")
-        said = node.skein("revert", "--service", "shop_db", "--with-data", "--yes", status=1)
+        said = node.skein("revert", "-d", "--service", "shop_db", "--with-data", "--yes", status=1)
         self.assertIn("no snapshot from just before that revert", said + node.stderr)
 
     def test_the_plan_warns_of_a_snapshot_from_after_another_update(self):
@@ -183,7 +185,7 @@ class UndoDataTest(unittest.TestCase):
         wait_until(lambda: "shop_data" not in node.skein("volume", "ls"), "the volume is removed")
         self.assertRegex(node.skein("diff", "--from", "good", status=2), r"volume shop_data: removed\n  by root")
         self.assertIn("Volume shop_data was removed; its data does not return. Tasks start with an empty one.",
-                      node.skein("revert", "--stack", "shop", "--to", "good", "--yes"))
+                      node.skein("revert", "-d", "--stack", "shop", "--to", "good", "--yes"))
         self.shell("shop_db", "true")
         self.assertIn("the earlier data was removed", node.skein("diff", "--from", "good", "--stack", "shop", status=2))
 
@@ -209,7 +211,8 @@ class UndoDataTest(unittest.TestCase):
         node.docker("config", "create", "later", "-", typed="x")
         self.shell("shop_db", "echo bad >/store/rows")
         for _ in range(2):
-            node.skein("revert", "--stack", "shop", "--to", str(json.loads(moment)["index"]), "--with-data", "--yes")
+            node.skein("revert", "-d", "--stack", "shop", "--to", str(json.loads(moment)["index"]), "--with-data",
+                       "--yes")
             self.assertEqual(self.rows("shop"), ["good"])
 
     def test_plans_and_updates_warn_that_snapshots_are_removed(self):
@@ -244,9 +247,9 @@ class UndoDataTest(unittest.TestCase):
         self.assertIn("stack try exists already", node.stderr)
 
         self.assertIn("see --with-data", node.skein("revert", "--stack", "shop", "--to", "good", "--plan"))
-        node.skein("revert", "--service", "shop_app", "--with-data", "--yes", status=1)
+        node.skein("revert", "-d", "--service", "shop_app", "--with-data", "--yes", status=1)
         self.assertIn("finds no volume of the driver skein", node.stderr)
-        words = ["revert", "--stack", "shop", "--to", "good", "--with-data"]
+        words = ["revert", "-d", "--stack", "shop", "--to", "good", "--with-data"]
         plan = node.skein(*words, "--plan")
         self.assertRegex(plan, r"restore volume shop_data\n  from snapshot \d+ of ")
         self.assertIn("Volume shop_cache does not have the driver skein", plan)
@@ -259,13 +262,13 @@ class UndoDataTest(unittest.TestCase):
         second = json.loads(node.skein(*words, "--yes", "--format", "json"))
         self.assertEqual((second["steps_done"], self.rows("shop")), (1, written))
         self.assertIn("only --with-data undoes this", node.skein("revert", "--command", second["revert"], "--plan"))
-        node.skein("revert", "--command", second["revert"], "--with-data", "--yes")
+        node.skein("revert", "-d", "--command", second["revert"], "--with-data", "--yes")
         self.assertEqual(self.rows("shop"), written + ["101"])
 
         node.skein("stack", "clone", "shop", "present")
         self.assertEqual(self.rows("present"), written + ["101"])
 
-        node.skein("revert", "--command", first["revert"], "--with-data", "--yes")
+        node.skein("revert", "-d", "--command", first["revert"], "--with-data", "--yes")
         self.assertEqual(self.script_of_app(), BAD_MIGRATION)
         self.assertIn(self.rows("shop"), (["later"], []))
         self.assertIn("the chain is intact", node.skein("log", "verify", "--deep"))

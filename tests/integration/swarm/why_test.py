@@ -138,7 +138,7 @@ class WhyTest(unittest.TestCase):
         self.says("stack shop runs 1 of 1 services", "shop")
         index = str(json.loads(node.skein("log", "tail", "--last", "1", "--format", "json"))["index"])
         node.docker("service", "rm", "shop_web")
-        node.skein("revert", "--yes", "--stack", "shop", "--to", index)
+        node.skein("revert", "-d", "--yes", "--stack", "shop", "--to", index)
         self.says("because root reverted stack shop to index " + index, "shop_web.1")
         node.docker("stack", "rm", "shop")
         self.says("stack shop does not exist", "shop")

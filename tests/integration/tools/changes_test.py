@@ -40,7 +40,7 @@ class ChangesTest(unittest.TestCase):
 
     def command(self, stack, services, *flags, **more):
         path = self.write(stack + ".json", json.dumps(dict(more, version="3.9", services=services)))
-        return ["stack", "deploy", "--resolve-image", "never", "-c", path, *flags, stack]
+        return ["stack", "deploy", "-d", "--resolve-image", "never", "-c", path, *flags, stack]
 
     def index(self):
         return str(json.loads(self.node.skein("log", "tail", "-n", "1", "--format", "json"))["index"])

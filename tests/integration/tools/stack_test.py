@@ -58,7 +58,7 @@ class StackTest(unittest.TestCase):
         """By skein. -> stdout and stderr"""
         environment = dict(os.environ, SKEIN_HOST="unix://%s/control.sock" % self.node.exec_root,
                            DOCKER_CONFIG=self.node.home)
-        done = subprocess.run([binary("skein"), "stack", "deploy", "--resolve-image", "never", *flags, "-c",
+        done = subprocess.run([binary("skein"), "stack", "deploy", "-d", "--resolve-image", "never", *flags, "-c",
                                self.write("stack.yml", text), name], env=environment, stdout=subprocess.PIPE,
                               stderr=subprocess.STDOUT, text=True, timeout=60, check=False)
         self.assertEqual(done.returncode, status, done.stdout)

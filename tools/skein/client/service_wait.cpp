@@ -1,15 +1,19 @@
 #include "tools/skein/client/service_wait.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <optional>
 #include <ostream>
+#include <ranges>
 #include <utility>
 
 #include "events/domain/service.h"
 #include "tools/skein/client/interrupt.h"
 #include "tools/skein/format/overwritten_fields.h"
 #include "tools/skein/format/progress.h"
+#include "tools/skein/format/stall.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {
@@ -19,34 +23,42 @@ constexpr std::int64_t kDefaultMonitor = 5'000'000'000;
 constexpr std::chrono::milliseconds kLookEvery{200};
 constexpr int kLooksOfRecheck = 15;  // Progress needs 2 s to know that a task is given up
 
+enum class WaitOutput : std::uint8_t { quiet, plain, with_names };
+
 class ServiceWait {
  public:
-  ServiceWait(Session& session, AwaitedService awaited)
-      : session_{session}, awaited_{std::move(awaited)}, compared_version_{awaited_.index} {}
+  // `clock_offset_ns`: from this machine's clock to the cluster's.
+  ServiceWait(Session& session, AwaitedService awaited, WaitOutput output, std::optional<std::int64_t> clock_offset_ns)
+      : session_{session},
+        awaited_{std::move(awaited)},
+        is_quiet_{output == WaitOutput::quiet},
+        prefix_{output == WaitOutput::with_names ? awaited_.shown + ": " : ""},
+        clock_offset_ns_{clock_offset_ns},
+        compared_version_{awaited_.index} {}
 
-  int wait(const InterruptNoted& interrupt, bool quiet) {
-    std::string last, trouble;
-    while (!interrupt.came()) {
-      const Result<Seen> seen = see();
-      if (!seen) return session_.fail(seen.refusal());
-      const ProgressLine line = judge(*seen);
-      if (quiet && line.failure) return session_.complain(*line.failure);
-      if (!quiet && line.text != last) session_.console.out << line.text << std::endl;
-      last = line.text;
-      if (std::string now = line.over || quiet ? "" : newest_trouble(*seen); now != trouble) {
-        if (!now.empty()) session_.console.out << "  " << now << std::endl;
-        trouble = std::move(now);
-      }
-      if (line.failure) return kFailed;
-      if (line.over) return succeed(*seen);
-      session_.console.pause(kLookEvery);
+  const AwaitedService& awaited() const { return awaited_; }
+  const std::optional<int>& code() const { return code_; }  // none: it goes on
+  const Stall& stall() const { return stall_; }
+  std::int64_t up_at_ns() const { return up_at_ns_; }  // of its last task, once it has converged
+
+  void look() {
+    const Result<Seen> seen = see();
+    if (!seen) return void(code_ = session_.fail(seen.refusal()));
+    const ProgressLine line = judge(*seen);
+    if (!is_quiet_ && line.text != std::exchange(last_line_, line.text))
+      session_.console.out << prefix_ << line.text << std::endl;
+    if (line.failure) return fail(*seen, *line.failure);
+    if (line.over) return succeed(*seen);
+    if (std::string now = is_quiet_ ? "" : newest_trouble(*seen); now != trouble_) {
+      if (!now.empty()) session_.console.out << "  " << now << std::endl;
+      trouble_ = std::move(now);
     }
-    session_.console.err << "\nThe operation continues in the background. To check its progress: skein service ps "
-                         << awaited_.shown << '\n';
-    return kDone;
+    stall_ = stalls_.look(*seen, session_.console.now());
   }
 
-  // Finds a failure since wait(). It does not wait for tasks that are being restarted.
+  void give_up() { code_ = session_.complain("service " + awaited_.shown + " does not come up: " + stall_.why); }
+
+  // Finds a failure since its end. It does not wait for tasks that are being restarted.
   int recheck(const InterruptNoted& interrupt) {
     for (int look = 0; needs_recheck_ && look < kLooksOfRecheck && !interrupt.came(); ++look) {
       const Result<Seen> seen = see();
@@ -60,11 +72,18 @@ class ServiceWait {
   }
 
  private:
-  int succeed(const Seen& seen) {
+  void fail(const Seen& seen, const std::string& why) {
+    code_ = is_quiet_ ? session_.complain(why) : kFailed;
+    if (const std::string cause = newest_failure(seen, awaited_.index); !why.contains(cause))
+      session_.console.err << "  " << cause << '\n';
+  }
+
+  void succeed(const Seen& seen) {
+    code_ = kDone;
     needs_recheck_ = !service::is_job(seen.service.spec());
+    for (const Task& task : seen.tasks.tasks()) up_at_ns_ = std::max(up_at_ns_, task.status().at_ns());
     if (const std::string text = warning_of_paused_nodes(seen); !text.empty())
       session_.console.err << "WARNING: " << text << '\n';
-    return kDone;
   }
 
   // `index` 0: at present.
@@ -87,7 +106,8 @@ class ServiceWait {
     question.add_of_service(awaited_.id);
     auto tasks = session_.ask(question);
     if (!tasks) return tasks.refusal();
-    return Seen{answer->services(0), answer->counts(0), *std::move(tasks)};
+    return Seen{answer->services(0), answer->counts(0), *std::move(tasks),
+                clock_offset_ns_ ? session_.console.now().ns + *clock_offset_ns_ : 0};
   }
 
   ProgressLine judge(const Seen& seen) {
@@ -119,24 +139,83 @@ class ServiceWait {
 
   Session& session_;
   const AwaitedService awaited_;
+  const bool is_quiet_;
+  const std::string prefix_;
+  const std::optional<std::int64_t> clock_offset_ns_;
   std::uint64_t compared_version_;  // of the spec
+  std::optional<int> code_;
+  std::string last_line_, trouble_;
+  StallWatch stalls_;
+  Stall stall_;
+  std::int64_t up_at_ns_ = 0;
   std::optional<Progress> progress_;
   bool needs_recheck_ = false;
 };
+
+// A program may fail until another service is up, so only a failure after that counts.
+void give_up_stalled(std::vector<ServiceWait>& waits) {
+  std::int64_t last_up_ns = 0;
+  bool has_failure = false;
+  for (const ServiceWait& wait : waits) last_up_ns = std::max(last_up_ns, wait.up_at_ns());
+  for (const ServiceWait& wait : waits) {
+    const Stall& stall = wait.stall();
+    const bool gets_on =
+        stall.kind == Stall::Kind::none || (stall.failed_at_ns != 0 && stall.failed_at_ns < last_up_ns);
+    if (!wait.code() && gets_on) return;
+    has_failure |= wait.code() ? wait.code() != kDone : stall.kind == Stall::Kind::stalled;
+  }
+  for (ServiceWait& wait : waits)
+    if (has_failure && !wait.code()) wait.give_up();
+}
+
+// Tasks that run may still answer with errors.
+int check_requests(Session& session, const std::vector<AwaitedService>& services) {
+  const auto status = session.client->survey(control::SurveyRequest::ROUTES);
+  if (!status) return kDone;
+  int code = kDone;
+  for (const RouteErrors& errors : status->routes().errors()) {
+    const auto service =
+        std::ranges::find(services, errors.key().substr(0, errors.key().find('.')), &AwaitedService::id);
+    if (service == services.end()) continue;
+    const std::string text = fmt::format("service {} runs, but {} of its last {} requests have failed", service->shown,
+                                         errors.failed(), errors.requests());
+    if (errors.is_outage())
+      code = session.complain(text);
+    else
+      session.console.err << "WARNING: " << text << '\n';
+  }
+  return code;
+}
 
 }  // namespace
 
 int converge(Session& session, const std::vector<AwaitedService>& services, bool quiet) {
   const InterruptNoted interrupt;  // ends the waiting, not the program
+  const auto time = session.client->survey(control::SurveyRequest::TIME);
+  const auto offset_ns = time ? std::optional{time->at_ns() - session.console.now().ns} : std::nullopt;
+  const WaitOutput output = quiet                 ? WaitOutput::quiet
+                            : services.size() > 1 ? WaitOutput::with_names
+                                                  : WaitOutput::plain;
   std::vector<ServiceWait> waits;
   waits.reserve(services.size());
-  int code = kDone;
-  for (const AwaitedService& each : services) {
-    code = std::max(code, waits.emplace_back(session, each).wait(interrupt, quiet));
-    if (interrupt.came()) return code;
+  for (const AwaitedService& each : services) waits.emplace_back(session, each, output, offset_ns);
+  const auto goes_on = [](const ServiceWait& wait) { return !wait.code(); };
+  while (!interrupt.came()) {
+    for (ServiceWait& wait : waits | std::views::filter(goes_on)) wait.look();
+    give_up_stalled(waits);
+    if (std::ranges::none_of(waits, goes_on)) break;
+    session.console.pause(kLookEvery);
   }
-  for (std::size_t at = 0; at + 1 < waits.size(); ++at) code = std::max(code, waits[at].recheck(interrupt));
-  return code;
+  int code = kDone;
+  for (const ServiceWait& wait : waits) code = std::max(code, wait.code().value_or(kDone));
+  if (const auto left = std::ranges::find_if(waits, goes_on); left != waits.end()) {
+    session.console.err << "\nThe operation continues in the background. To check its progress: skein service ps "
+                        << left->awaited().shown << '\n';
+    return code;
+  }
+  for (ServiceWait& wait : waits)
+    if (waits.size() > 1) code = std::max(code, wait.recheck(interrupt));
+  return code != kDone ? code : check_requests(session, services);
 }
 
 }  // namespace skein::cli

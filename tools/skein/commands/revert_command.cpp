@@ -29,7 +29,7 @@ struct RevertFlags {
   std::optional<std::string> to, stack, service, command;
   std::string format;
   bool nodes = false, current_images = false, current_secrets = false, show_values = false;
-  bool plan = false, yes = false, cancel = false, detach = true, with_data = false;
+  bool plan = false, yes = false, cancel = false, detach = false, with_data = false;
 };
 
 // All replies of one call.
@@ -250,7 +250,7 @@ void add_revert_command(CLI::App& app, Session& session) {
   command->add_flag("--show-values", flags->show_values, "Show variables and arguments in the plan");
   CLI::Option* plan = command->add_flag("--plan", flags->plan, "Only show the plan");
   command->add_flag("-y,--yes", flags->yes, "Do not ask for confirmation")->excludes(plan);
-  command->add_flag("-d,--detach", flags->detach, "Exit without waiting for the services to converge (default true)");
+  command->add_flag("-d,--detach", flags->detach, "Exit without waiting for the services to converge");
   command->add_option("--format", flags->format, "Format output: table or json");
   CLI::Option* cancel = command->add_flag("--cancel", flags->cancel, "End the revert that is under way");
   for (const char* other : {"--to", "--stack", "--service", "--command", "--nodes", "--plan", "--with-data"})

@@ -38,7 +38,7 @@ namespace {
 struct DeployFlags {
   std::vector<std::string> files;
   std::string name, resolve_image = "always";
-  bool prune = false, registry_auth = false, quiet = false, detach = true;
+  bool prune = false, registry_auth = false, quiet = false, detach = false;
   bool plan = false, show_values = false, build = false;
   std::string format;
   std::optional<std::string> unchanged_since;

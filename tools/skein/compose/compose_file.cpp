@@ -101,6 +101,10 @@ class Loader {
       if (!service.is_object()) continue;  // the check against the schema reports it
       for (const std::string_view key : kUnsupported)
         if (service.contains(key)) unsupported_.emplace(key);
+      if (service.contains("depends_on") && service["depends_on"].is_array() && !service["depends_on"].empty())
+        unsupported_.emplace("depends_on without conditions");
+      if (service.contains("restart") && yaml_part(service, "deploy").contains("restart_policy"))
+        unsupported_.emplace("restart beside restart_policy");
       for (const YamlValue& network : yaml_part(service, "networks"))
         for (const char* key : {"ipv4_address", "ipv6_address"})
           if (network.contains(key)) unsupported_.emplace(key);

@@ -334,7 +334,8 @@ class Builder {
     return out;
   }
   YamlValue policy_of(const std::string& restart) {
-    if (restart.empty() || restart == "no") return nullptr;
+    if (restart.empty()) return nullptr;
+    if (restart == "no") return map_of({{"Condition", "none"}});
     if (restart == "always" || restart == "unless-stopped") return map_of({{"Condition", "any"}});
     const auto attempts = parse_natural(restart.size() > 11 ? restart.substr(11) : "0");  // "on-failure:3"
     if (restart.starts_with("on-failure") && (restart.size() == 10 || restart[10] == ':') && attempts)

@@ -7,6 +7,8 @@
 #include <map>
 #include <set>
 
+#include "events/domain/network.h"
+#include "events/domain/service.h"
 #include "events/domain/settings.h"
 #include "events/domain/spec/dependency.h"
 #include "events/domain/spec/route_labels.h"
@@ -80,6 +82,15 @@ std::string warning_of_network(const NetworkSpec& present, const NetworkSpec& wa
       wanted.name(), keys);
 }
 
+// Services must not start on a network that protects them less than their file says.
+Result<void> check_protection(const NetworkSpec& present, const NetworkSpec& wanted) {
+  const bool is_open = wanted.internal() && !present.internal();
+  if (!is_open && (!network::is_encrypted(wanted) || network::is_encrypted(present))) return {};
+  return skein::invalid(
+      fmt::format("network {} is not {}, and a network cannot be changed. Use another name, or remove the stack first",
+                  wanted.name(), is_open ? "internal" : "encrypted"));
+}
+
 // The id of an object, and the index of the last record in which it was changed on purpose.
 using ObjectVersions = std::map<std::string, std::pair<std::string, std::uint64_t>>;  // by name
 
@@ -149,22 +160,24 @@ std::map<std::string, std::set<std::string>> earlier_holders(const StackParts& p
   return holders;
 }
 
-// A task does not wait for an optional service that does not exist yet, nor for an update that has not begun. So each
-// service comes after such dependencies, and after earlier holders; otherwise, and in a cycle, the order stays.
+// A task does not wait for an optional service that does not exist yet, nor for an update or a run that has not begun.
+// So each service comes after such dependencies, and after earlier holders; otherwise, and in a cycle, the order stays.
 std::vector<const StackService*> in_deployment_order(const StackParts& parts,
                                                      const std::map<std::string, Service>& there) {
   std::map<std::string, std::set<std::string>> holders = earlier_holders(parts, there);
   std::vector<const StackService*> left, order;
-  std::set<std::string> names_left;
+  std::set<std::string> names_left, jobs;
   for (const StackService& each : parts.services) {
     left.push_back(&each);
     names_left.insert(each.spec.name());
+    if (service::is_job(each.spec)) jobs.insert(each.spec.name());
   }
   const auto is_left = [&](const std::string& name) { return names_left.contains(name); };
   const auto is_free = [&](const StackService* each) {
     if (std::ranges::any_of(holders[each->spec.name()], is_left)) return false;
     return std::ranges::none_of(service::dependencies(each->spec), [&](const service::Dependency& other) {
-      return (other.optional || other.restart) && is_left(parts.name + "_" + other.name);
+      const std::string name = parts.name + "_" + other.name;
+      return (other.optional || other.restart || jobs.contains(name)) && is_left(name);
     });
   };
   while (!left.empty()) {
@@ -304,6 +317,7 @@ Result<void> StackDeployment::put_networks() {
   for (const NetworkSpec& spec : parts_.networks) {
     const auto before = there.find(spec.name());
     if (before != there.end() && stack_of(before->second->spec().labels()) == parts_.name) {
+      if (auto safe = check_protection(before->second->spec(), spec); !safe) return safe;
       if (const std::string text = warning_of_network(before->second->spec(), spec); !text.empty())
         notify_.warning(text);
       continue;

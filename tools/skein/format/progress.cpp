@@ -21,13 +21,6 @@ namespace {
 
 constexpr std::int64_t kProgressSecond = 1'000'000'000;
 
-bool outdated(const Seen& seen, const Task& task) {
-  for (const SpecVersion& spec : seen.tasks.specs())
-    if (spec.service_id() == task.service_id() && spec.version() == task.spec_version())
-      return tasks_dirty(spec, seen.service) && !only_placement_differs(spec, seen.service);  // then its node decides
-  return true;
-}
-
 bool updating(const Service& service) {
   const auto state = service.update_status().state();
   return state == UpdateStatus::UPDATING || state == UpdateStatus::ROLLBACK_STARTED;
@@ -99,7 +92,21 @@ std::uint64_t nodes_of_global_service(const Seen& seen) {
   return std::max<std::uint64_t>(nodes.size(), slots.open + slots.failed + slots.completed);
 }
 
+std::int64_t shortest_run_ns(const Seen& seen) {
+  std::int64_t newest_ns = 0;
+  for (const Task& task : seen.tasks.tasks())
+    if (is_live(task)) newest_ns = std::max(newest_ns, task.running_since_ns());
+  return std::max<std::int64_t>(seen.at_ns - newest_ns, 0);
+}
+
 }  // namespace
+
+bool outdated(const Seen& seen, const Task& task) {
+  for (const SpecVersion& spec : seen.tasks.specs())
+    if (spec.service_id() == task.service_id() && spec.version() == task.spec_version())
+      return tasks_dirty(spec, seen.service) && !only_placement_differs(spec, seen.service);  // then its node decides
+  return true;
+}
 
 Settled count_settled(const Seen& seen) {
   Settled out;
@@ -229,7 +236,7 @@ ProgressLine Progress::look(const Seen& seen, WallTime now) {
     return {fmt::format("overall progress: {} out of {} tasks", settled.running, settled.wanted), false, std::nullopt};
   }
   if (!since_) {
-    since_ = now;
+    since_ = WallTime{now.ns - shortest_run_ns(seen)};
     return {fmt::format("overall progress: {} out of {} tasks", settled.running, settled.wanted), false, std::nullopt};
   }
   const std::int64_t left = monitor_ns_ - (now.ns - since_->ns);

@@ -1,7 +1,7 @@
 // Progress: how far a service is from what was asked of it, and when it may be called converged.
 //
 // Fed with what is seen now and then; gives the line to print and whether it is over. Converged: every wanted task runs
-// with a spec that is not outdated, no update is under way, and it stayed so for the monitoring time (docker's verify).
+// with a spec that is not outdated, no update is under way, and those tasks have run for the monitoring time.
 // A job is over when it has completed or failed, or is not to run before its schedule says so. An update that was
 // rolled back has failed, and so has a service that waits for a failed job, or whose restart policy has given a task
 // up. Time is handed in.
@@ -18,7 +18,8 @@ namespace skein::cli {
 struct Seen {
   Service service;
   control::ServiceCounts counts;
-  control::Answer tasks;  // its tasks with their specs
+  control::Answer tasks;   // its tasks with their specs
+  std::int64_t at_ns = 0;  // by the cluster's clock; 0: unknown
 };
 
 struct ProgressLine {
@@ -46,6 +47,8 @@ class Progress {
   std::int64_t canary_started_ns_ = 0;     // the start of its update
   std::uint64_t told_canary_ = 0;          // Canary.index
 };
+
+bool outdated(const Seen& seen, const Task& task);  // it is to be replaced
 
 // Tasks that run and are up to date, of how many.
 struct Settled {

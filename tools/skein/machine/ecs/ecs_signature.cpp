@@ -5,6 +5,7 @@
 
 #include <array>
 
+#include "events/base/check.h"
 #include "events/base/text_encoding.h"
 
 namespace skein::cli {
