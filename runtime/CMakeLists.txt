@@ -11,7 +11,7 @@ skein_library(skein_containers FOLDERS build containers WITHOUT containers/netwo
 skein_library(skein_api FOLDERS api event_stream history DEPS skein_containers)
 skein_library(skein_wire FOLDERS control grpc proof volumes wire
               DEPS skein_api skein_raft skein_control_wire skein_peer_stubs)
-skein_library(skein_entry FOLDERS acme catalog entry DEPS skein_query skein_netmesh)
+skein_library(skein_entry FOLDERS acme alarms catalog entry DEPS skein_query skein_netmesh)
 skein_library(skein_node FOLDERS access console containers/networks containers/standalone node swarm
               DEPS skein_wire skein_entry skein_actors)
 

@@ -13,6 +13,7 @@
 
 namespace skein {
 
+class AlarmPort;
 struct CertificatePorts;
 
 struct World {
@@ -24,7 +25,8 @@ struct World {
   std::function<ClockJump(WallTime now)> jump_before = [](WallTime) { return ClockJump{}; };
   // The first term of the drill that this manager leads (actors/plan/node/drill.h); 0: it is no drill. Any thread.
   std::function<std::uint64_t()> drill_since = [] { return std::uint64_t{0}; };
-  bool logs_problems = false;  // a leader runs the problems actor
+  bool logs_problems = false;              // a leader runs the problems actor
+  std::shared_ptr<AlarmPort> alarms = {};  // null: a leader sends none
 };
 using WorldPtr = std::shared_ptr<const World>;
 

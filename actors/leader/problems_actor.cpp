@@ -28,7 +28,8 @@ struct ProblemRound {
 namespace {
 
 constexpr std::int64_t kProblemSurveyEvery_ns = 10 * kSecondNs;
-constexpr std::int64_t kProblemRoundPause_ns = kSecondNs;  // at least; a survey ends the pause
+constexpr std::int64_t kUrgentSurveyEvery_ns = 3 * kSecondNs;  // while the cluster sends alarms
+constexpr std::int64_t kProblemRoundPause_ns = kSecondNs;      // at least; a survey ends the pause
 
 struct ProblemsState {
   static inline const char* name = "problems";
@@ -124,7 +125,8 @@ std::int64_t begin_problem_round(ProblemsSelf self, std::int64_t now_ns) {
   if (!surveys && now_ns < look_ns) return std::min(look_ns, state.survey_at_ns);
   state.is_in_round = true;
   state.answering = std::exchange(state.asking, {});
-  if (surveys) state.survey_at_ns = now_ns + kProblemSurveyEvery_ns;
+  if (surveys)
+    state.survey_at_ns = now_ns + (state.watch->book().is_urgent() ? kUrgentSurveyEvery_ns : kProblemSurveyEvery_ns);
   surveys ? begin_problem_survey(self) : read_problem_round(self);
   return 0;
 }
@@ -208,6 +210,7 @@ ProblemsActor::behavior_type problems_behavior(ProblemsSelf self, const Problems
   for (const auto& [task, spec] : args.seed->tasks) tasks.push_back(task);
   seed_problem_watch(state.watch.emplace(*args.seed->singletons.get<ProblemList>(), now_ns), args.seed->nodes,
                      args.seed->services, std::move(tasks), now_ns);
+  state.watch->follow(Change{Aggregate::alarms, {}, false, args.seed->singletons.get<Alarms>()}, now_ns);
   state.survey_at_ns = state.round_not_before_ns = now_ns + kProblemRoundPause_ns;  // failover goes first
   advance_problems(self, false);
   return {

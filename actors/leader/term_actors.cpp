@@ -6,6 +6,7 @@
 #include <cstddef>
 
 #include "actors/base/aggregate_writer.h"
+#include "actors/leader/alarms_actor.h"
 #include "actors/leader/catalog_actor.h"
 #include "actors/leader/certificates_actor.h"
 #include "actors/leader/networks_actor.h"
@@ -120,6 +121,15 @@ Started problems(const TermStart& term, TermHandles& handles) {
   return {actor.address(), actor, sender_to(actor)};
 }
 
+Started alarm_sender(const TermStart& term, TermHandles&) {
+  if (!term.world->alarms)
+    return {.take = [](const Submit& submit) {
+      submit.reply(refused(submit.command->id(), {Errc::unimplemented, "a rehearsal sends no alarms"}));
+    }};
+  const AlarmsActor actor = spawn_alarms(term.parent, {term.node_id, term.world, term.log, term.seed, term.table});
+  return {actor.address(), actor, sender_to(actor)};
+}
+
 const std::vector<Row>& rows() {
   using enum Aggregate;
   static const std::vector<Row> kRows = {
@@ -139,6 +149,10 @@ const std::vector<Row>& rows() {
       {routes, every_record, {Command::kReadRouteStatus}},
       {paths, changes<cluster, node, network>, {Command::kReadPathStatus}},
       {problems, every_record, {Command::kReadProblems}},
+      {alarm_sender,
+       concerns_alarms,
+       {Command::kAddAlarmReceiver, Command::kRemoveAlarmReceiver, Command::kTestAlarmReceiver,
+        Command::kSilenceAlarms}},
   };
   return kRows;
 }

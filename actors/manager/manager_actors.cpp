@@ -39,6 +39,7 @@ struct ManagerWorld {
               args.parts.certificates, [this](WallTime now) { return clock.jump_before(now); }} {
     if (args.parts.drill_since) world.drill_since = args.parts.drill_since;
     world.logs_problems = args.parts.logs_problems;
+    world.alarms = args.parts.alarms;
   }
 
   // A failed read starts the repair.

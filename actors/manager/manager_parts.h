@@ -16,6 +16,7 @@
 
 namespace skein {
 
+class AlarmPort;
 struct CertificatePorts;
 
 // What a node has while it is a manager.
@@ -43,6 +44,7 @@ struct ManagerParts {
   std::shared_ptr<const CertificatePorts> certificates = {};  // null: it makes and orders none while it leads
   std::function<std::uint64_t()> drill_since = {};            // as in World; empty: it is no drill
   bool logs_problems = true;                                  // while it leads; a rehearsal logs none
+  std::shared_ptr<AlarmPort> alarms = {};                     // null: it sends none while it leads
 };
 
 }  // namespace skein

@@ -1,5 +1,7 @@
 #include "events/domain/problems.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <tuple>
 #include <utility>
@@ -40,6 +42,35 @@ Event ended(Problem problem) {
   Event event = ignorable_event_about(problem);
   *event.mutable_problem_ended()->mutable_problem() = without_task_error(std::move(problem));
   return event;
+}
+
+Event data_lost(const ClusterVolume& volume, const VolumeOpened& opened, WallTime now) {
+  Problem problem;
+  problem.set_code("data-lost");
+  problem.set_kind("volume");
+  problem.set_object_id(volume.id());
+  problem.set_detail(std::to_string(volume.epoch()));
+  problem.set_name(volume.spec().name());
+  problem.set_severity(Problem::CRITICAL);
+  problem.set_since_ns(now.ns);
+  const std::string time = rfc3339(WallTime{opened.data_at_ns()}).substr(0, 19);
+  problem.set_what(opened.data_at_ns() == 0 ? "writes may be lost after a failover"
+                                            : fmt::format("writes since {}Z are lost after a failover", time));
+  problem.set_why(fmt::format(R"({} has taken over from {}; check the data, then type "skein alarm ack {}")",
+                              opened.hostname(), volume.opening().from_hostname(), volume.spec().name()));
+  problem.set_has_plain_why(true);
+  problem.set_needs_acknowledgement(true);
+  return began(std::move(problem));
+}
+
+Result<Decision> decide(const ProblemList& open, const Command& command, const DecideContext& /*context*/) {
+  const std::string& name = command.acknowledge_problems().name();
+  Decision decision;
+  for (const Problem& problem : open.problems())
+    if (problem.name() == name && problem.needs_acknowledgement()) decision.events.push_back(ended(problem));
+  if (!decision.empty()) return decision;
+  return Refusal{Errc::not_found,
+                 "no problem of \"" + name + "\" needs an acknowledgement; others end with their cause"};
 }
 
 const Problem* of_event(const Event& event) {

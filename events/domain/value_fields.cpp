@@ -135,7 +135,11 @@ constexpr auto kClassedFields = std::to_array<ClassedFields>({
     {"AccessLogged", "action name image mounts options", "program refusal"},
     {"AccessToken", "name digest created_by"},
     {"AccessTokenRemoved", "name"},
-    {"Problem", "code kind object_id detail name what task_id", "", "", "why", TextClass::why},
+    {"Problem", "code kind object_id detail name what task_id down_node_id", "", "", "why", TextClass::why},
+    {"Alarm", "id kind name what subjects"},
+    {"AlarmReceiver", "name secret cluster_name failure"},
+    {"AlarmSilence", "name"},
+    {"AlarmReceiverFailed", "failure"},
     // volumes and backups
     {"ClusterVolume", "id owner owner_hostname dropped_snapshots", "move_failure"},
     {"VolumeHome", "volume service node_id hostname left_on"},
@@ -177,7 +181,7 @@ constexpr auto kClassedFields = std::to_array<ClassedFields>({
     {"CertificateNoted", "", "secret_problem warning"},
     // what the leader answers beside the log
     {"Outcome", "command_id text object_id warnings"},
-    {"VolumeStatus", "volume_id name", "problem"},
+    {"VolumeStatus", "volume_id name down_node_id", "problem"},
     {"VolumeCopyStatus", "node_id hostname", "error"},
     {"OldVolumeCopy", "name hostname"},
     {"EntryStatus", "node_id hostname addr", "problem"},
@@ -186,6 +190,7 @@ constexpr auto kClassedFields = std::to_array<ClassedFields>({
     {"NodePaths", "node_id hostname"},
     {"PathStatus", "note"},
     {"RouteProblem", "key", "problem"},
+    {"RouteErrors", "key"},
 });
 
 constexpr auto kHarmlessLabels = std::to_array<std::string_view>({
@@ -197,6 +202,7 @@ constexpr auto kHarmlessLabels = std::to_array<std::string_view>({
     "skein.canary",
     "skein.canary.low-traffic",
     "skein.canary.max-errors",
+    "skein.canary.max-slowdown",
     "skein.cron",
     "skein.depends-on",
     "skein.entry",

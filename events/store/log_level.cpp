@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "events/domain/access.h"
+#include "events/domain/alarms.h"
 #include "events/domain/plain_backups.h"
 #include "events/domain/reasons.h"
 #include "events/domain/spec/route_labels.h"
@@ -32,6 +33,7 @@ std::uint32_t level_of(const Event& event) {
     return kValuesByFieldLevel;
   if (plain_backups::is_about_plain_backup(event)) return plain_backups::kLevel;
   if (!event.access_token_created().token().scopes().empty()) return access::kScopesLevel;
+  if (alarms::is_about_alarms(event)) return alarms::kLevel;
   if (event.has_node_tunnel_set()) return tunnel::kLevel;
   if (event.body_case() > Event::kCertificateRemoved) return kLogLevel;  // aggregates of this release
   if (event.body_case() >= Event::kVolumeCreated) return 2;

@@ -5,6 +5,7 @@
 #include <ranges>
 
 #include "events/domain/access.h"
+#include "events/domain/alarms.h"
 #include "events/domain/certificate.h"
 #include "events/domain/config.h"
 #include "events/domain/erasure.h"
@@ -178,6 +179,8 @@ constexpr std::array<AggregateRow, kRowCount> kAggregateRows{{
      .evolve_singleton = access::evolve},
     {.kind = Aggregate::open_problems,
      .events = {{{146, 147}}},
+     .commands = {63, 63},
+     .decide = decide_with<ProblemList, problems::decide>,
      .host = Aggregate::log,
      .evolve_singleton = problems::evolve},
     {.kind = Aggregate::erasures,
@@ -185,6 +188,11 @@ constexpr std::array<AggregateRow, kRowCount> kAggregateRows{{
      .events = {{{18, 19}}},
      .host = Aggregate::log,
      .evolve_singleton = erasure::evolve},
+    {.kind = Aggregate::alarms,
+     .plural = "alarms",
+     .events = {{{148, 152}}},
+     .host = Aggregate::log,
+     .evolve_singleton = alarms::evolve},
 }};
 
 constexpr bool rows_are_in_order() {

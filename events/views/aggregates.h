@@ -45,10 +45,11 @@ enum class Aggregate : unsigned char {
   value_key,
   access_tokens,
   open_problems,
-  erasures
+  erasures,
+  alarms
 };
 inline constexpr std::size_t kAggregateCount = static_cast<std::size_t>(Aggregate::unknown);  // without singletons
-inline constexpr std::size_t kRowCount = static_cast<std::size_t>(Aggregate::erasures) + 1;
+inline constexpr std::size_t kRowCount = static_cast<std::size_t>(Aggregate::alarms) + 1;
 
 // The numbers are part of the state digest (digest_sum.h): append only.
 enum class DigestKind : unsigned char {
@@ -73,7 +74,7 @@ using OfEachTable = std::variant<std::monostate, Of<Node>, Of<Service>, Of<Netwo
 // Likewise for the singletons.
 template <template <class> class Of, template <class...> class List>
 using OfEachSingleton = List<Of<Storage>, Of<KeptContents>, Of<RouteAuthority>, Of<HiddenValuesKey>, Of<AccessTokens>,
-                             Of<ProblemList>, Of<Erasures>>;
+                             Of<ProblemList>, Of<Erasures>, Of<Alarms>>;
 
 template <class State>
 using StatePtr = std::shared_ptr<const State>;

@@ -79,6 +79,11 @@ class ClockStep {
     }
   }
 
+  void move_periods(Alarms& state) const {
+    for (AlarmSilence& silence : *state.mutable_silences())
+      if (silence.until_ns() > from_ns_) silence.set_until_ns(moved_mark(silence.until_ns()));
+  }
+
   void move_periods(ProblemList& open) const {
     for (Problem& problem : *open.mutable_problems()) problem.set_since_ns(std::min(problem.since_ns(), to_ns_));
   }

@@ -26,6 +26,7 @@ constexpr std::array kControlOperations{
     grpc_call("Survey", "ping", Effect::quiet),
     grpc_call("Survey?PROBLEMS", "status", Effect::read),
     grpc_call("Survey?TOKENS", "access ls", Effect::read),
+    grpc_call("Survey?ALARMS", "alarm ls", Effect::read),
     grpc_call("Survey?TAG", "read", Effect::read),
     grpc_call("Survey?VOLUMES", "volume ls", Effect::quiet),
     grpc_call("Survey?ROUTES", "service ls", Effect::quiet),
@@ -100,6 +101,11 @@ constexpr std::array kControlOperations{
     submitted("Submit/PurgeConfig", "config purge"),
     submitted("Submit/CreateAccessToken", "access create"),
     submitted("Submit/RemoveAccessToken", "access rm"),
+    submitted("Submit/AcknowledgeProblems", "alarm ack"),
+    submitted("Submit/AddAlarmReceiver", "alarm add"),
+    submitted("Submit/RemoveAlarmReceiver", "alarm rm"),
+    submitted("Submit/TestAlarmReceiver", "alarm test"),
+    submitted("Submit/SilenceAlarms", "alarm silence"),
 };
 
 const Operation* find_control_operation(std::string_view call) {

@@ -37,9 +37,13 @@ Result<void> survey_problems(Gateway& gateway, const SurveyRequest& request, Sur
 }
 
 Result<void> survey_state(Gateway& gateway, const SurveyRequest& request, SurveyReply& reply) {
+  const std::int64_t now_ns = gateway.cluster_time().value_or(SystemClock{}.now()).ns;
   const auto reader = [&](const View& view) {
     if (request.subject() == SurveyRequest::TOKENS) {
       for (const AccessToken& token : view.access_tokens()) (*reply.add_tokens() = token).clear_digest();
+    } else if (request.subject() == SurveyRequest::ALARMS) {
+      *reply.mutable_alarms() = *view.singletons().get<Alarms>();
+      reply.set_at_ns(moment_of(request.at()) ? view.time().ns : now_ns);
     } else if (view.cluster()) {
       reply.set_index(view.index().value());
       reply.set_at_ns(view.time().ns);
@@ -78,6 +82,7 @@ Result<void> survey(Gateway& gateway, const SurveyRequest& request, SurveyReply&
       return survey_problems(gateway, request, reply);
     case SurveyRequest::TOKENS:
     case SurveyRequest::TAG:
+    case SurveyRequest::ALARMS:
       return survey_state(gateway, request, reply);
     case SurveyRequest::VOLUMES:
       return put_surveyed(query_volume_status(gateway), reply.mutable_volumes());

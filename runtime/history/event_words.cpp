@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "events/base/clock.h"
+#include "events/domain/alarms.h"
 #include "events/domain/canary.h"
 #include "events/views/aggregates.h"
 #include "events/views/event_targets.h"
@@ -241,6 +242,22 @@ std::string failure_words(const TaskFailureDescribed& failure) {
       failure.cpu_pressure_percent(), failure.io_pressure_percent());
 }
 
+std::string alarm_text(const Event& event) {
+  if (!alarms::is_about_alarms(event)) return {};
+  if (event.has_alarms_silenced()) {
+    const std::int64_t until_ns = event.alarms_silenced().until_ns();
+    return (event.id().empty() ? "all" : event.id()) + ": " +
+           (until_ns == 0 ? "the silence is lifted" : "silent until " + rfc3339(WallTime{until_ns}));
+  }
+  std::string text = "receiver " + event.id();
+  if (event.has_alarm_receiver_added())
+    text += ": " + alarms::type_name(event.alarm_receiver_added().receiver().type());
+  if (event.has_alarm_receiver_failed()) text += ": " + event.alarm_receiver_failed().failure();
+  for (const Alarm& alarm : event.alarms_sent().began()) text += "; " + alarm.kind() + " " + alarm.name();
+  for (const Alarm& alarm : event.alarms_sent().ended()) text += "; the end for " + alarm.kind() + " " + alarm.name();
+  return text;
+}
+
 std::string other_text(const Event& event) {
   switch (event.body_case()) {
     case Event::kAccessLogged:
@@ -283,7 +300,7 @@ std::string other_text(const Event& event) {
 
 std::string what_happened(const Event& event) {
   for (const auto& text : {task_text(event), node_text(event), service_text(event), cluster_text(event),
-                           certificate_text(event), volume_event_words(event)})
+                           certificate_text(event), volume_event_words(event), alarm_text(event)})
     if (!text.empty()) return text;
   return other_text(event);
 }
@@ -314,7 +331,8 @@ std::string object_in_report(const std::string& name, const Event& event) {
     for (const ContentsDropped::Version& version : event.contents_dropped().versions()) names.insert(version.name());
     return fmt::format("{}", fmt::join(names, ", "));
   }
-  if (event.has_access_token_created() || event.has_access_token_removed()) return event.id();
+  if (event.has_access_token_created() || event.has_access_token_removed() || alarms::is_about_alarms(event))
+    return event.id();
   return aggregate_of(event) == Aggregate::cluster ? "" : name;
 }
 

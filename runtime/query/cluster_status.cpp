@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "events/domain/problems.h"
@@ -52,6 +53,25 @@ Problem lack_of_leader(const View& view, const std::vector<ManagerSeen>& manager
   return problem;
 }
 
+// A problem is logged 30 to 45 s after it began, and stays in the log for 15 s or more.
+void add_problems_logged_later(Gateway& gateway, ClusterStatus& status) {
+  constexpr std::int64_t kStep_ns = 15 * kSecondNs;
+  constexpr int kSteps = 3;
+  std::set<std::string> keys;
+  for (const Problem& problem : status.problems) keys.insert(problems::key_of(problem));
+  const auto add = [&](const auto& later) {
+    for (const Problem& problem : later)
+      if (problem.since_ns() <= status.at.ns && keys.insert(problems::key_of(problem)).second)
+        status.problems.push_back(problem);
+  };
+  const std::int64_t now_ns = gateway.cluster_time().value_or(status.at).ns;
+  for (int step = 1; step <= kSteps && status.at.ns + step * kStep_ns < now_ns; ++step)
+    (void)gateway.read_at(WallTime{status.at.ns + step * kStep_ns}, [&](const View& view) { add(view.problems()); });
+  if (now_ns > status.at.ns && now_ns <= status.at.ns + kSteps * kStep_ns)
+    if (const Result<ProblemList> live = query_problems(gateway, kProblemsWait)) add(live->problems());
+  problems::sort_for_people(status.problems);
+}
+
 }  // namespace
 
 ClusterStatus logged_status(const View& view) {
@@ -86,7 +106,10 @@ Result<ClusterStatus> read_status_at(Gateway& gateway, const std::optional<Momen
   ClusterStatus status;
   const Result<void> read = gateway.read_at(*moment, [&](const View& view) { status = logged_status(view); });
   if (!read) return read.refusal();
-  if (const auto* time = std::get_if<WallTime>(&*moment)) status.at = *time;
+  if (const auto* time = std::get_if<WallTime>(&*moment)) {
+    status.at = *time;
+    add_problems_logged_later(gateway, status);
+  }
   return status;
 }
 

@@ -20,7 +20,8 @@ struct ClusterStatus {
 };
 
 ClusterStatus read_status(Gateway& gateway);
-// Problems that were logged by then; nullopt: read_status(). Refused: as Gateway::read_at().
+// Logged problems that had begun by that time, or were logged by that record; nullopt: read_status().
+// Refused: as Gateway::read_at().
 Result<ClusterStatus> read_status_at(Gateway& gateway, const std::optional<Moment>& moment);
 // The same for a caller that has the View of that moment.
 ClusterStatus logged_status(const View& view);

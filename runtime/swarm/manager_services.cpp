@@ -182,6 +182,7 @@ Result<void> ManagerServices::start(const NodeFile& file, plan::LogStart start) 
       acme::DnsPrograms{parts_.settings.dns_programs, parts_.dir() + "/acme-dns.log"});
   manager.certificates = std::make_shared<const CertificatePorts>(
       CertificatePorts{std::make_shared<acme::OpenSslCertificateCrypto>(), acme_});
+  manager.alarms = alarms_ = std::make_shared<alarms::AlarmService>();
   manager.on_state = [keys = keys_.get(), revocations = revocations_](const View& view) {
     keys->restart(view);
     revocations->restart(view);
@@ -202,6 +203,7 @@ void ManagerServices::stop() {
   if (server_) server_->stop();
   if (heads_) heads_->stop();
   if (acme_) acme_->stop();
+  if (alarms_) alarms_->stop();
   archive_pool_.close();
   agent_.system().stop_manager();
 }

@@ -10,6 +10,7 @@
 
 #include "events/store/journaled_log.h"
 #include "runtime/acme/acme_service.h"
+#include "runtime/alarms/alarm_service.h"
 #include "runtime/proof/log_heads.h"
 #include "runtime/swarm/agent_services.h"
 #include "runtime/swarm/manager_keys.h"
@@ -63,6 +64,7 @@ class ManagerServices {
   std::shared_ptr<const void> port_;  // keeps the image exchange from listening
   std::unique_ptr<WireServer> server_;
   std::shared_ptr<acme::AcmeService> acme_;
+  std::shared_ptr<alarms::AlarmService> alarms_;
   WorkPool archive_pool_{1};  // an archive on a slow file system must not delay the threads of the log
 };
 

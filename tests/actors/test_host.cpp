@@ -6,11 +6,18 @@
 #include "actors/agent/session_actor.h"
 #include "actors/agent/volumes_actor.h"
 #include "actors/manager/local_endpoint.h"
+#include "actors/ports/alarm_port.h"
 #include "events/store/memory_log.h"
 #include "tests/support/word_crypto.h"
 
 namespace skein::test {
 namespace {
+
+class AcceptedAlarms final : public AlarmPort {
+ public:
+  Result<void> check(AlarmReceiver::Type /*type*/, const std::string& /*address*/) const override { return {}; }
+  void send(AlarmMessage /*message*/, std::function<void(Result<void>)> done) override { done({}); }
+};
 
 // It knows the term of the cluster that it begins in, as the certificate says it (runtime/swarm/swarm_log.h).
 std::shared_ptr<FaultyLog> empty_log(Term term = {}) {
@@ -116,6 +123,7 @@ void TestHost::start_manager(plan::LogStart how) {
   args.parts.log_level = log_level;
   args.parts.on_state = on_state;
   args.parts.certificates = std::make_shared<const CertificatePorts>(std::make_shared<WordCrypto>(), nullptr);
+  args.parts.alarms = std::make_shared<AcceptedAlarms>();
   args.clock = &clock_;
   args.make_rng = [this] { return make_rng(); };
   args.session = session_;

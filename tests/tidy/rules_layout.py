@@ -70,6 +70,7 @@ INCLUDE_TABLE = [
     (["runtime/http", "runtime/system"], RUNTIME + ["netmesh/base"]),
     (["runtime/identity"], RUNTIME + WIRE + STORE),
     (["runtime/acme"], RUNTIME + WIRE + ["actors/ports", "runtime/identity"]),
+    (["runtime/alarms"], RUNTIME + WIRE + ["actors/ports"]),
     (["runtime/entry"], RUNTIME + DOMAIN + ["actors/ports", "netmesh/plan"]),
     (["runtime/catalog"], RUNTIME + WIRE + ["netmesh/base", "runtime/http"]),
     (IMAGES, RUNTIME + IMAGES + ["runtime/attempts"]),
@@ -85,8 +86,8 @@ INCLUDE_TABLE = [
     (["runtime/proof"], PEERS),
     (VOLUMES, PEERS + CONTAINERS + VOLUMES + ["runtime/attempts", "runtime/grpc"]),
     (["runtime/swarm"], PEERS + IMAGES + CONTAINERS + VOLUMES + [
-        "actors", "actors/manager", "actors/plan/network", "actors/plan/node", "runtime/acme", "runtime/api",
-        "runtime/proof", "runtime/query"]),
+        "actors", "actors/manager", "actors/plan/network", "actors/plan/node", "runtime/acme", "runtime/alarms",
+        "runtime/api", "runtime/proof", "runtime/query"]),
     (["runtime/query"], RUNTIME + EVENTS + ["actors/ports"]),
     (API, FRONT_END + ["runtime/build", "runtime/identity"]),
     (HISTORY, RUNTIME + EVENTS + API + HISTORY + [

@@ -107,6 +107,7 @@ void describe(CLI::App& app, Session& session, AddressFlags& address) {
   add_log_commands(app, session);
   add_backup_commands(app, session);
   add_status_command(app, session);
+  add_alarm_commands(app, session);
   add_why_command(app, session);
   add_diff_command(app, session);
   add_revert_command(app, session);

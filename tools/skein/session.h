@@ -103,6 +103,7 @@ void add_rehearse_command(CLI::App& app, Session& session);
 void add_migrate_command(CLI::App& app, Session& session);
 void add_doctor_command(CLI::App& app, Session& session);
 void add_access_commands(CLI::App& app, Session& session);
+void add_alarm_commands(CLI::App& app, Session& session);
 void add_console_command(CLI::App& app, Session& session);
 
 }  // namespace skein::cli

@@ -11,6 +11,7 @@
 #include "events/domain/problems.h"
 #include "events/domain/reasons.h"
 #include "events/domain/settings.h"
+#include "events/views/event_targets.h"
 
 namespace skein::plan {
 namespace {
@@ -67,15 +68,22 @@ void add_manager_warning(const View& view, const ProblemSurvey::Warning& warning
                                 "it cannot archive or drop old records", warning.why));
 }
 
+Problem volume_problem(const View& view, const VolumeStatus& status) {
+  const char* what = status.needs_failover() ? "its node is down, and no copy has taken over"
+                     : status.is_unusable()  ? "it cannot be used"
+                                             : "it works, but needs attention";
+  Problem problem =
+      new_problem("volume-problem", {"volume", status.volume_id(), status.name()}, what, status.problem());
+  problem.set_down_node_id(status.down_node_id());
+  const auto volume = view.object(Aggregate::volume, status.volume_id()).as<ClusterVolume>();
+  const bool is_wanted = volume && !volume->removing() && volume->spec().availability() == VolumeSpec::ACTIVE;
+  return as_critical(std::move(problem), status.needs_failover() || (status.is_unusable() && is_wanted));
+}
+
 void add_volume_problems(const View& view, const VolumeStatusList& statuses, WallTime now, FoundProblems& found) {
   const Cluster& cluster = *view.cluster();
   for (const VolumeStatus& status : statuses.volumes())
-    if (!status.problem().empty() && !status.volume_id().empty())
-      found.push_back(as_critical(new_problem("volume-problem", {"volume", status.volume_id(), status.name()},
-                                              status.needs_failover() ? "its node is down, and no copy has taken over"
-                                                                      : "it cannot be used, or lacks copies",
-                                              status.problem()),
-                                  status.needs_failover()));
+    if (!status.problem().empty() && !status.volume_id().empty()) found.push_back(volume_problem(view, status));
   const BackupState& runs = view.storage()->backup();
   std::string of_cluster;
   for (const std::string& text : backup::problems(cluster, runs, now))
@@ -102,6 +110,44 @@ void add_route_problems(const View& view, const RouteStatus& status, FoundProble
     found.push_back(as_critical(new_problem("route", {"route", service->id(), service->spec().name()},
                                             "a route of this service does not work", problem.problem())));
     found.back().set_detail(problem.key().substr(std::min(dot + 1, problem.key().size())));
+  }
+}
+
+// Another service of its stack, such as a migration, may have broken it.
+std::string last_change_before(const View& view, const Service& service, std::uint64_t index) {
+  const std::string_view stack = stack_in(service.spec().labels());
+  const Service* last = nullptr;
+  for (const ServicePtr& other : view.services()) {
+    const bool is_near = stack.empty() ? other->id() == service.id() : stack_in(other->spec().labels()) == stack;
+    if (is_near && other->spec_version() <= index && (last == nullptr || last->spec_version() < other->spec_version()))
+      last = other.get();
+  }
+  if (last == nullptr) return "it began before the last change of the service";
+  return "the last change before it was that of " + last->spec().name() + " in record " +
+         std::to_string(last->spec_version());
+}
+
+void add_request_problems(const View& view, const RouteErrors& errors, FoundProblems& found) {
+  const std::size_t dot = errors.key().find('.');
+  const ServicePtr service = view.service(errors.key().substr(0, dot));
+  if (!service) return;
+  const std::string what =
+      std::to_string(errors.failed()) + " of its last " + std::to_string(errors.requests()) + " requests have failed";
+  Problem problem = new_problem("route-errors", {"route", service->id(), service->spec().name()}, what,
+                                last_change_before(view, *service, errors.since_index()));
+  problem.set_detail(errors.key().substr(dot + 1));
+  problem.set_since_ns(errors.since_ns());
+  problem.set_has_plain_why(true);
+  found.push_back(as_critical(std::move(problem), errors.is_outage()));
+}
+
+void add_receiver_problems(const View& view, FoundProblems& found) {
+  for (const AlarmReceiver& receiver : view.singletons().get<Alarms>()->receivers()) {
+    if (receiver.failure().empty()) continue;
+    found.push_back(new_problem(problems::kReceiverFails, {"cluster", view.cluster()->id(), "cluster"},
+                                "alarms do not reach " + receiver.name(), receiver.failure()));
+    found.back().set_detail(receiver.name());
+    found.back().set_has_plain_why(true);
   }
 }
 
@@ -184,6 +230,8 @@ std::vector<Problem> find_surveyed_problems(const View& view, const ProblemSurve
   for (const ProblemSurvey::Warning& warning : survey.warnings) add_manager_warning(view, warning, found);
   add_volume_problems(view, survey.volumes, now, found);
   add_route_problems(view, survey.routes, found);
+  for (const RouteErrors& errors : survey.routes.errors()) add_request_problems(view, errors, found);
+  add_receiver_problems(view, found);
   found.append_range(survey.paths.problems());
   add_certificate_problems(view, now, found);
   add_token_problems(view, now, found);

@@ -8,12 +8,23 @@ namespace skein::plan {
 namespace {
 
 constexpr std::int64_t kProblemSeenFor_ns = 10 * kSecondNs;  // however old it is: nodes must report to a new leader
+constexpr std::int64_t kUrgentSeenFor_ns = 4 * kSecondNs;    // by two surveys
 
 }  // namespace
 
-OpenProblems::OpenProblems(const std::vector<Problem>& logged, std::int64_t now_ns) : logged_{logged.size()} {
-  for (const Problem& problem : logged)
-    settle(entries_.emplace(problems::key_of(problem), Entry{problem, false, true, problem.severity(), now_ns}).first);
+OpenProblems::OpenProblems(const std::vector<Problem>& logged, std::int64_t now_ns)
+    : logged_{logged.size()}, began_ns_{now_ns} {
+  for (const Problem& problem : logged) {
+    Entry entry{problem, problem.needs_acknowledgement(), true, problem.severity(), now_ns};
+    settle(entries_.emplace(problems::key_of(problem), std::move(entry)).first);
+  }
+}
+
+std::int64_t OpenProblems::due_ns(const Entry& entry) const {
+  if (!entry.is_present) return entry.changed_ns + kProblemEndsAfter_ns;
+  const std::int64_t usual_ns = entry.changed_ns + kProblemBeginsAfter_ns;
+  if (!is_urgent_ || entry.problem.severity() != Problem::CRITICAL) return usual_ns;
+  return std::min(usual_ns, std::max(entry.urgent_ns, began_ns_ + kProblemSeenFor_ns));
 }
 
 void OpenProblems::settle(Entries::iterator entry) {
@@ -34,6 +45,9 @@ void OpenProblems::set(const std::string& source, std::vector<Problem> found, st
     if (problem.since_ns() == 0 || problem.since_ns() > now_ns) problem.set_since_ns(now_ns);
     if (!state.is_present || (state.is_logged && state.problem.severity() != problem.severity()))
       state.changed_ns = now_ns;
+    if (!state.is_present || state.problem.severity() != problem.severity())
+      state.urgent_ns =
+          std::max((is_new ? problem.since_ns() : now_ns) + kUrgentProblemAfter_ns, now_ns + kUrgentSeenFor_ns);
     // It may have begun under an earlier leader.
     if (is_new) state.changed_ns = std::max(problem.since_ns(), now_ns + kProblemSeenFor_ns - kProblemBeginsAfter_ns);
     state.problem = std::move(problem);
@@ -81,7 +95,7 @@ std::vector<Event> OpenProblems::due(std::int64_t now_ns) const {
   std::size_t logged = logged_;
   for (const std::string& key : waiting_) {
     const Entry& entry = entries_.at(key);
-    if (now_ns < entry.due_ns() || !entry.has_room(logged)) continue;
+    if (now_ns < due_ns(entry) || !entry.has_room(logged)) continue;
     if (!entry.is_logged) ++logged;
     events.push_back(entry.is_present ? problems::began(entry.problem) : problems::ended(entry.problem));
     if (events.size() == kProblemEventsMax) break;
@@ -93,7 +107,7 @@ std::int64_t OpenProblems::next_due_ns() const {
   std::int64_t next_ns = 0;
   for (const std::string& key : waiting_) {
     const Entry& entry = entries_.at(key);
-    if (entry.has_room(logged_) && (next_ns == 0 || entry.due_ns() < next_ns)) next_ns = entry.due_ns();
+    if (entry.has_room(logged_) && (next_ns == 0 || due_ns(entry) < next_ns)) next_ns = due_ns(entry);
   }
   return next_ns;
 }
@@ -108,13 +122,15 @@ void OpenProblems::follow(const Event& event) {
   if (state.is_logged) --logged_;
   state.is_logged = event.has_problem_began();
   if (state.is_logged) ++logged_;
+  if (problem->needs_acknowledgement()) state.is_present = state.is_logged;
   state.logged_severity = state.is_logged ? problem->severity() : Problem::WARNING;
   settle(entry);
 }
 
 void OpenProblems::restart_delays(std::int64_t now_ns) {
+  began_ns_ = now_ns;
   for (auto& [key, entry] : entries_) {
-    entry.changed_ns = now_ns;
+    entry.changed_ns = entry.urgent_ns = now_ns;
     entry.problem.set_since_ns(std::min(entry.problem.since_ns(), now_ns));
   }
 }

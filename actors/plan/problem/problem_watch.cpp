@@ -59,6 +59,8 @@ void ProblemWatch::follow(const Change& change, std::int64_t now_ns) {
     book_.set(change.id, find_node_problems(**node, known.reported), now_ns);
   } else if (change.kind == Aggregate::service) {
     follow_service(change, now_ns);
+  } else if (const auto* alarms = std::get_if<StatePtr<Alarms>>(&change.state)) {
+    book_.set_urgent(!(*alarms)->receivers().empty());
   }
 }
 

@@ -192,6 +192,7 @@ class ServiceCheck {
   bool check_node(const Task& task) {
     const NodePtr node = node_of_(task.node_id());
     if (is_job_ || !is_known_as_down(node)) return true;
+    down_node_id_ = node->id();
     add("service-replicas", "", "node " + node->description().hostname() + " is down", node->down_since_ns(), &task);
     return false;
   }
@@ -259,6 +260,7 @@ class ServiceCheck {
       const bool is_due = reasons::of(task.status()) == TaskStatus::NO_SUITABLE_NODE
                               ? lost || is_over(since_ns + kPlacingGrace_ns)
                               : is_over(since_ns + kWaitingGrace_ns);
+      if (lost) down_node_id_ = lost->id();
       if (is_due)
         add("service-unplaceable", slot_runs ? "a new task has no node" : "a task has no node", error,
             lost ? std::min(lost->down_since_ns(), since_ns) : since_ns, &task);
@@ -282,6 +284,8 @@ class ServiceCheck {
     for (Problem& problem : out_.problems) {
       if (is_job_ && problem.what().empty()) problem.set_what("its run does not begin");
       if (!is_job_) problem.set_what(problem.what().empty() ? count : count + "; " + problem.what());
+      if (problem.code() == "service-replicas" || problem.code() == "service-unplaceable")
+        problem.set_down_node_id(down_node_id_);
       if (sound_ == 0 && !is_job_) problem.set_severity(Problem::CRITICAL);
     }
   }
@@ -294,6 +298,7 @@ class ServiceCheck {
   std::uint64_t slots_ = 0, running_ = 0, done_ = 0;
   std::uint64_t sound_ = 0;  // slots that run without a streak of failures
   std::int64_t changed_ns_ = 0;
+  std::string down_node_id_;  // of a task that is missing
   ServiceFindings out_;
 };
 

@@ -21,11 +21,8 @@ bool is_surplus_pool(const VolumeFacts& facts, const ClusterVolume& volume, cons
 
 std::string problem_of(const VolumeFacts& facts, const ClusterVolume& volume, const VolumeStatus& status,
                        std::int64_t now_ns) {
-  const bool is_busy = volume.has_move() || volume.spec().availability() != VolumeSpec::ACTIVE;
   const VolumeReport* report = facts.owner_report(volume);
-  if (std::string why = is_busy && facts.is_ready(volume.owner()) ? "" : why_unusable(facts, volume, now_ns).text;
-      !why.empty())
-    return why;
+  if (status.is_unusable()) return why_unusable(facts, volume, now_ns).text;
   if (const std::string& id = volume.opening().source().backup(); !id.empty() && volume.owner().empty())
     return fmt::format("its data is only in backup {}, which is fetched when a task uses it", id.substr(0, 8));
   if (report == nullptr) return {};
@@ -79,6 +76,12 @@ VolumeStatus status_of(const VolumeFacts& facts, const ClusterVolume& volume, st
   }
   status.set_needs_failover(!volume.owner().empty() && !volume.removing() && facts.is_lost(volume.owner()) &&
                             !successor_of(facts, volume, now_ns));
+  const bool is_busy = volume.has_move() || volume.spec().availability() != VolumeSpec::ACTIVE;
+  status.set_is_unusable(!(is_busy && facts.is_ready(volume.owner())) &&
+                         !why_unusable(facts, volume, now_ns).text.empty());
+  for (const VolumeCopy& copy : volume.copies())
+    if (!status.is_unusable() && facts.is_lost(copy.node_id())) status.set_down_node_id(copy.node_id());
+  if (!volume.owner().empty() && facts.is_lost(volume.owner())) status.set_down_node_id(volume.owner());
   status.set_problem(problem_of(facts, volume, status, now_ns));
   return status;
 }

@@ -5,6 +5,7 @@
 
 #include "actors/plan/service/slots.h"
 #include "actors/plan/volume/planner_parts.h"
+#include "events/domain/problems.h"
 #include "events/domain/stamp.h"
 
 namespace skein::plan {
@@ -114,6 +115,8 @@ class VolumeSteps {
                                                             : opening.source().snapshot());
     opened.set_data_at_ns(report_->opened_from().at_ns());
     if (opening.reason() == VolumeOpening::FAILED_OVER) state_loss(facts_, volume_, opened);
+    if (opening.reason() == VolumeOpening::FAILED_OVER && !opened.loses_nothing())
+      out_.events.push_back(problems::data_lost(volume_, opened, WallTime{now_ns_}));
     out_.cause_index =
         facts_.remembered(name_).opened_index != 0 ? facts_.remembered(name_).opened_index : volume_.revision();
   }

@@ -1,4 +1,5 @@
 """`skein status` explains broken services; their problems are logged once, and reach a webhook."""
+import datetime
 import http.server
 import json
 import os
@@ -81,6 +82,7 @@ class ProblemsTest(unittest.TestCase):
 
         self.break_services()
         found = wait_until(lambda: (lambda now: set(now) == BROKEN and now)(self.status()), self.status, 90)
+        first_seen = datetime.datetime.now(datetime.UTC).isoformat()
         for key, why in ((("loop", "service-crash-loop"), "non-zero exit (3)"),
                          (("quitter", "service-given-up"), "non-zero exit (4)"),
                          (("nowhere", "service-unplaceable"), "no suitable node"),
@@ -103,6 +105,7 @@ class ProblemsTest(unittest.TestCase):
         self.assertCountEqual(self.alarms("ProblemBegan"), BROKEN)
         self.assertEqual(self.status(), {})
         self.assertGreaterEqual(set(self.status("--at", broken)), BROKEN)
+        self.assertGreaterEqual(set(self.status("--at", first_seen)), BROKEN, "they were not logged yet")
         self.assertEqual(self.node.skein("status", "--at", well), "No problems.")
         self.assertIn("service quitter: 0 of 1 tasks run", self.node.skein("log", "tail", "--filter", "type=Problem*"))
 

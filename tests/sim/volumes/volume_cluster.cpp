@@ -266,6 +266,8 @@ void VolumeCluster::follow(const Event& event) {
     const bool may_lose =
         event.volume_opened().reason() == VolumeOpening::FAILED_OVER && !event.volume_opened().loses_nothing();
     if (may_lose && !plan_.accepts_loss && forced.empty()) violate("a failover loses what nobody has accepted");
+    if (may_lose && !std::ranges::contains(view_.problems(), "data-lost", &Problem::code))
+      violate("a failover loses data, and no problem says so");
   }
   if (event.has_local_move_advanced() && event.local_move_advanced().phase() == VolumeMove::CLEANING)
     ++counts["plain moves"];
