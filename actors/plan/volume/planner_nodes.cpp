@@ -5,6 +5,7 @@
 #include "actors/plan/service/slots.h"
 #include "actors/plan/volume/planner_parts.h"
 #include "events/domain/local_moves.h"
+#include "events/domain/maintenance.h"
 #include "events/domain/service.h"
 
 namespace skein::plan {
@@ -118,7 +119,8 @@ std::string destination_of(const VolumeFacts& facts, const std::string& name, bo
   const std::vector<const SpecVersion*> specs = deciding_specs(facts, name, is_plain);
   const std::set<std::string> others = facts.companions(name);
   const ClusterVolume* volume = facts.volume(name);
-  std::optional<std::tuple<bool, bool, bool, std::size_t, std::string>> best;
+  const Node* leaving = facts.placer.node(from);
+  std::optional<std::tuple<bool, bool, bool, bool, std::size_t, std::string>> best;
   for (const auto& entry : facts.nodes) {
     const std::string& id = entry.first;
     const auto lacks_room = [&](const SpecVersion* spec) { return facts.placer.first_failure(*spec, id).has_value(); };
@@ -126,12 +128,15 @@ std::string destination_of(const VolumeFacts& facts, const std::string& name, bo
         std::ranges::any_of(specs, lacks_room) || !obstacle_for_companions(facts, name, from, id).empty())
       continue;
     const auto is_there = [&](const std::string& other) { return is_on_node(facts, other, id); };
-    const std::tuple rank{id == facts.remembered(name).failed_node, std::ranges::none_of(others, is_there),
+    const std::tuple rank{id == facts.remembered(name).failed_node,
+                          std::ranges::none_of(others, is_there),
+                          leaving == nullptr || !maintenance::had_its_turn(*facts.placer.node(id), *leaving),
                           volume == nullptr || volume::find_copy(*volume, id) == nullptr,
-                          facts.placer.active_tasks(id) + entry.second.volumes.size(), id};
+                          facts.placer.active_tasks(id) + entry.second.volumes.size(),
+                          id};
     if (!best || rank < *best) best = rank;
   }
-  return best ? std::get<4>(*best) : "";
+  return best ? std::get<5>(*best) : "";
 }
 
 std::string companion_destination(const VolumeFacts& facts, const std::string& name, const std::string& from) {

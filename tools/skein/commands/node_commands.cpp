@@ -6,6 +6,7 @@
 #include <ostream>
 #include <utility>
 
+#include "tools/skein/commands/node_drain.h"
 #include "tools/skein/flags/flag_values.h"
 #include "tools/skein/flags/labels.h"
 #include "tools/skein/session.h"
@@ -101,6 +102,7 @@ void add_node_change_commands(CLI::App& node, Session& session) {
   update->add_option("--label-rm", flags->label_rm, "Remove a node label if exists")->allow_extra_args(false);
   update->add_option("node", flags->node)->required();
   update->callback([=, &session] { session.action = [=, &session] { return update_node(session, *flags); }; });
+  add_node_drain_command(node, session);
   add_role_command(node, session, MANAGER);
   add_role_command(node, session, WORKER);
 }
