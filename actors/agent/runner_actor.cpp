@@ -14,6 +14,8 @@
 namespace skein {
 namespace {
 
+constexpr std::chrono::seconds kExitAfterStop{2};  // at most; the exit passes the agent
+
 struct RunnerState {
   static inline const char* name = "runner";
   RunnerArgs args;
@@ -23,6 +25,8 @@ struct RunnerState {
   std::shared_ptr<const TaskFailureDescribed> failure;  // as seen at its container's end
   std::shared_ptr<const ExactImage> image;              // of its container
   std::uint64_t generation = 0;
+  bool is_unhealthy = false, has_exited = false;
+  std::optional<ContainerAnswer> early_stop;  // the answer has overtaken the exit, which says what the check printed
 };
 
 using RunnerSelf = RunnerActor::stateful_pointer<RunnerState>;
@@ -112,6 +116,7 @@ void resume(RunnerSelf self, WallTime ended_at = {}) {
     status.set_at_ns(ended_at.ns != 0 ? ended_at.ns : state.args.world->clock->now().ns);
   if (!out.reports.empty())
     self->send(state.args.parent, RunnerReport{id, std::move(out.reports), state.failure, state.image});
+  if (out.health) state.is_unhealthy = out.health->health == Health::unhealthy;
   if (out.health) state.args.executor->set_health(TaskId{id}, out.health->health, out.health->failing);
   for (const plan::Effect effect : out.effects) carry_out(self, effect);
   if (out.look_again_at_ns != 0) {
@@ -135,6 +140,10 @@ void on_answer(RunnerSelf self, const ContainerAnswer& answer) {
       progress.started(answer.info, now(self));
       break;
     case ContainerAnswer::Kind::stopped:
+      if (self->state.is_unhealthy && !self->state.has_exited && !self->state.early_stop) {
+        self->state.early_stop = answer;
+        return self->delayed_send(self, kExitAfterStop, answer);
+      }
       progress.stopped(answer.info, now(self));
       break;
     case ContainerAnswer::Kind::removed:
@@ -183,8 +192,9 @@ RunnerActor::behavior_type runner(RunnerSelf self, const RunnerArgs& args) {
       },
       [self](const ContainerExited& exited) {
         self->state.failure = exited.exit.failure;
+        self->state.has_exited = true;
         self->state.progress->exited(exited.exit, now(self));
-        resume(self);
+        self->state.early_stop ? on_answer(self, *self->state.early_stop) : resume(self);
       },
       [self](const SandboxReady& ready) { on_sandbox(self, ready); },
       [self](SandboxQuiet) {

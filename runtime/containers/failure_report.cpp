@@ -5,6 +5,7 @@
 #include <fstream>
 #include <string>
 
+#include "events/base/ascii.h"
 #include "events/base/text_encoding.h"
 #include "runtime/containers/standalone_containers.h"
 
@@ -65,7 +66,7 @@ std::shared_ptr<const TaskFailureDescribed> describe_failure(const ContainerReco
   if (lines <= 0 || keep_ns <= 0 || is_switched_off(*container.task)) return out;
   out->set_keep_ns(keep_ns);
   if (container.health && !container.health->last.empty() && container.health->last.back().exit_code != 0)
-    out->set_health_output(bounded_text(container.health->last.back().output, kHealthOutputMax));
+    out->set_health_output(bounded_text(trimmed(container.health->last.back().output), kHealthOutputMax));
   add_output(container, containers, lines, *out);
   return out;
 }

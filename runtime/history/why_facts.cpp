@@ -4,7 +4,9 @@
 #include <chrono>
 #include <utility>
 
+#include "actors/plan/placement/constraint.h"
 #include "actors/plan/service/cause_onset.h"
+#include "events/domain/reasons.h"
 #include "events/domain/service.h"
 #include "events/views/event_targets.h"
 #include "runtime/api/reader_gateway.h"
@@ -81,6 +83,27 @@ NodePtr LogFacts::node_at(std::uint64_t index, const std::string& id) {
   NodePtr node;
   read_state(index, false, [&](const View& view) { node = view.node(id); });
   return node;
+}
+
+std::vector<std::string> LogFacts::unmet_constraints(const Task& task) {
+  std::vector<std::string> unmet;
+  if (reasons::of(task.status()) != TaskStatus::NO_SUITABLE_NODE) return unmet;
+  read_state(upto_, true, [&](const View& view) {
+    const SpecPtr spec = view.task(task.id()) ? view.spec_of(task) : nullptr;
+    if (!spec) return;
+    std::vector<NodePtr> nodes = view.nodes();
+    std::erase_if(nodes, [](const NodePtr& node) {
+      return node->status().state() != NodeStatus::READY || node->spec().availability() != NodeSpec::ACTIVE;
+    });
+    for (const std::string& text : spec->spec().task().placement().constraints()) {
+      Placement alone;
+      alone.add_constraints(text);
+      const plan::Constraints one{alone};
+      if (std::ranges::none_of(nodes, [&one](const NodePtr& node) { return one.satisfied_by(*node); }))
+        unmet.push_back(text);
+    }
+  });
+  return unmet;
 }
 
 TaskStatus LogFacts::shown_status(const Task& task) {

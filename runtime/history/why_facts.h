@@ -52,6 +52,8 @@ class LogFacts {
 
   NodePtr node_at(std::uint64_t index, const std::string& id);
   KnownTask task_at(std::uint64_t index, const std::string& id);
+  // Those of a waiting task that no ready and active node meets, at the moment that is explained.
+  std::vector<std::string> unmet_constraints(const Task& task);
   TaskStatus shown_status(const Task& task);  // for a reader, with a digest in place of an error
   // Also of removed objects; a short id if the name is not known. `seen_at`: a record at which it existed, or 0.
   std::string name_of(Aggregate kind, const std::string& id, std::uint64_t seen_at = 0);

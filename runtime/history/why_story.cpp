@@ -35,7 +35,7 @@ std::string lack_clause(Narrator& narrator, const ServiceStanding& standing) {
   if (standing.lack == Lacks::waits) {
     if (const RecordPtr held = facts.record(task.revision()); held && first_event_of(*held, task.id()) != nullptr)
       narrator.add_step(*held, *first_event_of(*held, task.id()), name + " waits: " + task.status().error());
-    return name + " " + waiting_words(task);
+    return name + " " + waiting_words(narrator, task);
   }
   if (standing.lack == Lacks::starts)
     return task.node_id().empty() ? name + " has no node yet"
@@ -110,7 +110,7 @@ std::string service_story(Narrator& narrator, const ServiceStanding& standing) {
   const bool has_successor = standing.lack == ServiceStanding::Lack::none && standing.witness.task;
   const std::string next = has_successor
                                ? fmt::format("; the next task of {} {}", narrator.facts().name_of(standing.witness),
-                                             waiting_words(*standing.witness.task))
+                                             waiting_words(narrator, *standing.witness.task))
                                : "";
   const std::string later =
       standing.paused_node ? "; " + object_name(*standing.paused_node) + " is paused, and is updated when it is active"

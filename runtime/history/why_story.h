@@ -18,6 +18,6 @@ std::string task_story(Narrator& narrator, const WhySubject& subject, const WhyL
 std::string object_story(Narrator& narrator, const WhySubject& subject, const WhyLife& life);
 
 // "waits for a node: no suitable node (...)", "waits for service db". REQUIRES that the task is held back.
-std::string waiting_words(const Task& task);
+std::string waiting_words(Narrator& narrator, const Task& task);
 
 }  // namespace skein

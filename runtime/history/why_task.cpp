@@ -81,7 +81,8 @@ class TaskStory {
              lost_node_words();
     }
     const bool is_held = !task_.status().error().empty();
-    return fmt::format("{} {}{}", name_, is_held ? waiting_words(task_) : "has no node yet", creation_words());
+    return fmt::format("{} {}{}", name_, is_held ? waiting_words(narrator_, task_) : "has no node yet",
+                       creation_words());
   }
 
   std::string ended_sentence() {
@@ -207,7 +208,9 @@ class TaskStory {
 
 }  // namespace
 
-std::string waiting_words(const Task& task) {
+std::string waiting_words(Narrator& narrator, const Task& task) {
+  for (const std::string& constraint : narrator.facts().unmet_constraints(task))
+    narrator.add_note("No node that is ready and active meets the constraint " + constraint + ".");
   return (plan::waited_for_service(task) ? "" : "waits for a node: ") + task.status().error();
 }
 
