@@ -58,13 +58,16 @@ void test_receiver(AlarmsSelf self, const Submit& submit) {
   });
 }
 
+Result<void> check_address(const AlarmsState& state, const AlarmReceiver& receiver) {
+  const Result<std::string> address = state.sender->address_in(receiver.secret());
+  return address ? state.args.world->alarms->check(receiver.type(), *address) : address.refusal();
+}
+
 Result<Decision> decide_for_alarms(const AlarmsState& state, const Command& command, WallTime now) {
   Result<Decision> decision = alarms::decide(state.sender->logged(), command, now);
   if (!decision || !command.has_add_alarm_receiver()) return decision;
-  const AlarmReceiver& receiver = command.add_alarm_receiver().receiver();
-  const Result<std::string> address = state.sender->address_in(receiver.secret());
-  const Result<void> usable = address ? state.args.world->alarms->check(receiver.type(), *address) : address.refusal();
-  if (!usable) return usable.refusal();
+  if (const Result<void> usable = check_address(state, command.add_alarm_receiver().receiver()); !usable)
+    return usable.refusal();
   return decision;
 }
 
@@ -111,7 +114,13 @@ void advance_alarms(AlarmsSelf self) {
 }
 
 void follow_for_alarms(AlarmsState& state, const FoldedRecord& record) {
-  for (const FoldedChange& folded : record.changes) state.sender->follow(folded.change);
+  for (const FoldedChange& folded : record.changes) {
+    state.sender->follow(folded.change);
+    if (folded.change.kind != Aggregate::secret) continue;
+    for (const AlarmReceiver& receiver : state.sender->logged().receivers())
+      if (receiver.secret() == std::get<FilePtr>(folded.change.state)->spec().name())
+        state.sender->on_test(receiver.name(), check_address(state, receiver));
+  }
   for (const Event& event : record.record->events()) {
     if (event.has_alarm_receiver_failed())
       spdlog::warn("alarms: a receiver fails name={} error={:?}", event.id(), event.alarm_receiver_failed().failure());
@@ -155,8 +164,8 @@ AlarmsActor::behavior_type alarms_behavior(AlarmsSelf self, const AlarmsArgs& ar
       },
       [self](const AlarmTaken& taken) {
         plan::AlarmSender& sender = *self->state.sender;
-        if (!taken.is_test) sender.on_result(taken.receiver, taken.result, self->state.args.world->clock->now());
-        if (taken.is_test && taken.result) sender.on_test_passed(taken.receiver);
+        taken.is_test ? sender.on_test(taken.receiver, taken.result)
+                      : sender.on_result(taken.receiver, taken.result, self->state.args.world->clock->now());
         advance_alarms(self);
       },
       [self](const ProposalResult& result) {

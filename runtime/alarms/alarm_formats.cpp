@@ -30,26 +30,26 @@ std::string object_words(const std::string& kind, const std::string& name) {
 
 std::string problem_words(const Problem& problem) {
   return object_words(problem.kind(), problem.name()) + problem.what() +
-         (problem.why().empty() ? "" : " (" + problem.why() + ")");
+         (problem.why().empty() ? "" : " - " + problem.why());
 }
 
 std::string title_of(const AlarmMessage& message, const AlarmNews& news) {
   const Alarm& alarm = news.alarm;
   if (news.is_over())
     return fmt::format(
-        "[{}] over after {}: {}{}", message.cluster_name,
+        "[{}] resolved after {}: {}no longer \"{}\"", message.cluster_name,
         go_duration(std::max<std::int64_t>(message.now.ns - alarm.since_ns(), 0) / kSecondNs * kSecondNs),
         object_words(alarm.kind(), alarm.name()), alarm.what());
   return fmt::format("[{}] {}{}: {}", message.cluster_name, severity_word(alarm.severity()),
-                     news.former ? ", more" : "", problem_words(news.problems.front()));
+                     news.former ? " (update)" : "", problem_words(news.problems.front()));
 }
 
 std::string text_of(const AlarmMessage& message, const AlarmNews& news) {
   std::string text = title_of(message, news);
   for (const Problem& problem : news.problems | std::views::take(kProblemsShown) | std::views::drop(1))
-    text += "\n- " + problem_words(problem);
+    text += "\n* " + problem_words(problem);
   if (news.problems.size() > kProblemsShown)
-    text += fmt::format("\n- and {} more", news.problems.size() - kProblemsShown);
+    text += fmt::format("\n* and {} more", news.problems.size() - kProblemsShown);
   return text;
 }
 

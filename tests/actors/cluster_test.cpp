@@ -94,7 +94,7 @@ TEST(ClusterTest, AnUpdateReplacesEveryTaskOneAfterTheOther) {
     fewest = std::min(fewest, node.executor.running());
   }
   EXPECT_EQ(fewest, 2U) << "one at a time";
-  node.actors.pass(6s);
+  node.actors.pass(11s);
   EXPECT_EQ(node.service(id)->update_status().state(), UpdateStatus::COMPLETED);
   EXPECT_EQ(node.tasks(TASK_RUNNING).size(), 3U);
   for (const TaskPtr& task : node.tasks(TASK_RUNNING))

@@ -42,9 +42,9 @@ void describe_alarm(const std::string& id, AlarmNews& news) {
     alarm.set_id(id);
     alarm.set_kind(news.problems.front().kind());
     alarm.set_name(news.problems.front().name());
-    alarm.set_what(news.problems.front().what());
     alarm.set_since_ns(std::ranges::min(news.problems | std::views::transform(&Problem::since_ns)));
   }
+  if (news.problems.front().name() == alarm.name()) alarm.set_what(news.problems.front().what());
   std::set<std::string> subjects{alarm.subjects().begin(), alarm.subjects().end()};
   for (const Problem& problem : news.problems) {
     subjects.insert(alarm_subject(problem));

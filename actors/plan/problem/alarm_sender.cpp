@@ -38,8 +38,6 @@ void AlarmSender::follow(const Change& change) {
   if (change.kind != Aggregate::secret) return;
   const FileSpec& spec = std::get<FilePtr>(change.state)->spec();
   change.removed ? void(secrets_.erase(spec.name())) : void(secrets_[spec.name()] = spec.payload());
-  for (const AlarmReceiver& receiver : logged_->receivers())
-    if (receiver.secret() == spec.name()) sending_[receiver.name()].not_before_ns = 0;
 }
 
 void AlarmSender::on_clock_step() {
@@ -53,7 +51,10 @@ Result<std::string> AlarmSender::address_in(const std::string& secret) const {
   if (!payload) return Refusal{Errc::fault, "the secret " + secret + " cannot be read"};
   std::string_view text = payload->data();
   if (text.starts_with("\xEF\xBB\xBF")) text.remove_prefix(3);
-  return trimmed(text);
+  std::string address = trimmed(text);
+  const bool is_quoted =
+      address.size() > 1 && address.front() == address.back() && (address.front() == '"' || address.front() == '\'');
+  return is_quoted ? address.substr(1, address.size() - 2) : address;
 }
 
 Alarms AlarmSender::present() const {
@@ -170,13 +171,19 @@ Result<AlarmMessage> AlarmSender::test_message(const std::string& receiver, Wall
   return message;
 }
 
-void AlarmSender::on_test_passed(const std::string& receiver) {
+void AlarmSender::on_test(const std::string& receiver, const Result<void>& result) {
   const Alarms all = present();
   const AlarmReceiver* state = alarms::find(all, receiver);
   if (state == nullptr) return;
-  sending_[receiver].failures = 0;
-  sending_[receiver].not_before_ns = 0;
-  if (!state->failure().empty()) unlogged_.emplace_back(alarms::event_of(receiver)).mutable_alarms_sent();
+  Event event = alarms::event_of(receiver);
+  if (result) {
+    sending_[receiver].failures = 0;
+    sending_[receiver].not_before_ns = 0;
+    event.mutable_alarms_sent();
+  } else {
+    event.mutable_alarm_receiver_failed()->set_failure(bounded_text(result.refusal().text, kReceiverFailureMax));
+  }
+  if (state->failure() != event.alarm_receiver_failed().failure()) unlogged_.push_back(std::move(event));
 }
 
 void AlarmSender::forget_unlogged(std::size_t count) {

@@ -36,7 +36,8 @@ class AlarmSender {
   void on_result(const std::string& receiver, const Result<void>& result, WallTime now);
 
   Result<AlarmMessage> test_message(const std::string& receiver, WallTime now) const;
-  void on_test_passed(const std::string& receiver);
+  // Of a test, or of a check of its address.
+  void on_test(const std::string& receiver, const Result<void>& result);
 
   const std::vector<Event>& unlogged() const { return unlogged_; }
   void forget_unlogged(std::size_t count);  // the first ones, which are in the log now

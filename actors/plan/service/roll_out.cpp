@@ -27,13 +27,13 @@ struct SlotFacts {
   const Slot* slot = nullptr;
   bool dirty = false;  // still to be renewed: what lives there is of another spec
   const Task* first_new = nullptr;
-  bool gave_up = false;                // a new task ended by itself: what comes after it is a restart
-  bool coming = false;                 // its replacement is on its way up
-  bool starting = false;               // a task of the current spec is on its way up, also a first one
-  bool old_running = false;            // a task of another spec serves there
-  std::int64_t up_since = 0;           // of the new task, if it runs
-  const Task* failed = nullptr;        // a new task that ended early
-  const std::string* up_on = nullptr;  // the node of the new task, if it runs
+  bool gave_up = false;          // a new task ended by itself: what comes after it is a restart
+  bool coming = false;           // its replacement is on its way up
+  bool starting = false;         // a task of the current spec is on its way up, also a first one
+  bool old_running = false;      // a task of another spec serves there
+  std::int64_t up_since = 0;     // of the new task, if it runs
+  const Task* failed = nullptr;  // a new task that ended early
+  const Task* up = nullptr;      // the new task, if it runs
 };
 
 // Ended by itself before it ran, or within the monitor after it began to.
@@ -48,7 +48,7 @@ void look_at_new(const Task& task, std::int64_t monitor, SlotFacts& facts) {
   if (facts.failed == nullptr && failed_early(task, monitor)) facts.failed = &task;
   if (!running(task)) return;
   facts.up_since = task.running_since_ns();
-  facts.up_on = &task.node_id();
+  facts.up = &task;
 }
 
 // When the slot had its turn: its new task runs, or the first one did not stay. 0: not yet, or there was nothing to
@@ -168,8 +168,8 @@ bool judge_failures(const Service& service, const std::vector<SlotFacts>& seen, 
 std::size_t busy(const std::vector<SlotFacts>& seen, const Service& service, std::int64_t now_ns, RollOut& out) {
   std::size_t count = 0;
   for (const SlotFacts& facts : seen) {
-    const bool may_fail = facts.first_new != nullptr && !facts.gave_up;
-    const std::int64_t delay = may_fail ? rest_ns(service, *facts.first_new) : policy_of(service).delay_ns();
+    const bool may_fail = facts.up != nullptr && !facts.gave_up;
+    const std::int64_t delay = may_fail ? rest_ns(service, *facts.up) : policy_of(service).delay_ns();
     const std::int64_t rested_at = done_at(facts) + delay;
     const bool resting = done_at(facts) != 0 && now_ns < rested_at;
     if (facts.coming || resting) ++count;
@@ -211,7 +211,7 @@ void finish(const std::vector<SlotFacts>& seen, const Service& service, std::int
   // Older tasks are left out: one with a volume may wait for its node forever, and would block the completion.
   const std::int64_t recent_ns = now_ns - monitor_ns(policy_of(service)) - kLateReportMax_ns;
   for (const SlotFacts& facts : seen)
-    if (facts.up_since > recent_ns && facts.up_on != nullptr) out.needs_reports_of.insert(*facts.up_on);
+    if (facts.up_since > recent_ns && facts.up != nullptr) out.needs_reports_of.insert(facts.up->node_id());
   out.status = rolling_back(service) ? changed(service, UpdateStatus::ROLLBACK_COMPLETED, "rollback completed", now_ns)
                                      : changed(service, UpdateStatus::COMPLETED, "update completed", now_ns);
 }

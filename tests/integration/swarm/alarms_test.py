@@ -66,7 +66,7 @@ class ReceiversTest(AlarmCase):
         self.assertEqual((mail.get_content().strip(), mail["X-RcptTo"]),
                          (began["text"], "ops@shop.test, dev+ops@shop.test"))
         self.assertTrue(to.got("/beat"))
-        self.assertEqual(len(self.node.skein("alarm", "test").split()), 7)
+        self.assertEqual(self.node.skein("alarm", "test").count("has taken the test"), 7)
         self.assertNotIn("hush", self.node.log() + self.node.skein("log", "tail", "--format", "json"))
         self.node.skein("alarm", "rm", "slack", "ntfy")
         self.assertNotIn("alarm-slack", self.node.docker("secret", "ls"))
@@ -82,6 +82,8 @@ class ReceiversTest(AlarmCase):
         self.add("mail", "smtp://ana:hush@" + self.to.mail_server())
         self.node.skein("alarm", "test", "mail", status=1)
         self.assertIn("no TLS", self.node.stderr)
+        self.node.docker("secret", "rm", "alarm-mail")
+        wait_until(lambda: "the secret alarm-mail does not exist" in self.status(), self.status)
         self.node.skein("alarm", "rm", "mail")
         self.add("webhook", self.to.url("/hook"))
         self.add("webhook", self.to.url("/hush").replace("8000", "8001"), "--name", "chat")
@@ -112,7 +114,7 @@ class OutagesTest(AlarmCase):
         elsewhere = ("--constraint", "node.hostname!=node1")
         self.create("crashes", "exit 3", *elsewhere)
         self.create("quits", "exit 4", "--restart-condition", "none", *elsewhere)
-        self.create("sick", "sleep 999", "--health-cmd", "false", "--health-interval", "100ms", *elsewhere)
+        self.create("sick", "sleep 999", "--health-cmd", "echo no db; false", "--health-interval", "100ms", *elsewhere)
         self.create("nowhere", "sleep 999", "--constraint", "node.labels.gpu==yes")
         self.create("missing", "", "--entrypoint", "/missing", *elsewhere)
         self.create("hungry", "tail /dev/zero", "--limit-memory", "8M", *elsewhere)
@@ -121,6 +123,9 @@ class OutagesTest(AlarmCase):
         causes = {"shop": "requests have failed", "crashes": "exit (3)", "quits": "exit (4)", "sick": "health",
                   "nowhere": "no suitable node", "missing": "0 of 1 tasks run", "hungry": "137"}
         seconds = {name: self.alarm(name, words=words)["arrived"] - began for name, words in causes.items()}
+        for task in self.node.tasks("sick", running=False):
+            if task["Status"]["State"] == "failed":
+                self.assertIn("health check: no db", self.node.skein("why", task["ID"]))
         self.assertIn("Leader", self.node.nodes()["node1"])
         began = time.monotonic()
         self.lab.cut(self.node)

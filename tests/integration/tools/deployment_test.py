@@ -33,6 +33,7 @@ class DeploymentTest(unittest.TestCase):
         stack = "services: {%s}" % ", ".join("%s: {%s, command: sleep 999}" % (name, COMMON) for name in "abc")
         said = self.deploy(stack)
         self.assertLess(said.index("shop_c: overall progress"), said.index("Service shop_a converged"))
+        self.assertIn("Waiting 1 seconds", said)
         self.assertNotIn("Waiting", self.deploy(stack))
 
     def test_a_service_that_never_comes_up_fails_it_and_one_that_needs_another_does_not(self):
@@ -50,6 +51,12 @@ class DeploymentTest(unittest.TestCase):
                  healthcheck: {test: test -e /notes/up, interval: 200ms, retries: 999}}
           eager: {%s, %s, command: sh -c 'test -e /notes/up && exec sleep 999', %s}""" % (
               COMMON, mount, COMMON, mount, restarts))
+
+    def test_a_service_that_fails_while_others_start_fails_it(self):
+        said = self.deploy("""services:
+          early: {%s, command: sh -c 'sleep 4; exit 1', deploy: {update_config: {monitor: 1ms}}}
+          late: {%s, command: sleep 999, deploy: {update_config: {monitor: 10s}}}""" % (COMMON, COMMON), status=1)
+        self.assertIn("service shop_early was up, but has failed since", said)
 
     def test_a_bad_version_costs_one_task(self):
         stack = "services: {web: {%s, command: sh -c '%%s', environment: [V=%%d], deploy: {replicas: 4}}}" % COMMON

@@ -218,11 +218,8 @@ TEST_F(Changing, UpdateWaitsUntilTheServiceHasConverged) {
   EXPECT_EQ(ran.code, 0) << ran.err;
   EXPECT_EQ(ran.out,
             "web\noverall progress: 0 out of 1 tasks\noverall progress: 1 out of 1 tasks\n"
-            "verify: Waiting 5 seconds to verify that tasks are stable...\n"
-            "verify: Waiting 4 seconds to verify that tasks are stable...\n"
-            "verify: Waiting 3 seconds to verify that tasks are stable...\n"
-            "verify: Waiting 2 seconds to verify that tasks are stable...\n"
-            "verify: Waiting 1 seconds to verify that tasks are stable...\nverify: Service web converged\n");
+            "verify: Service web converged\n")
+      << "by the daemon's clock, the task has run for long";
 }
 
 TEST_F(Changing, AnUpdateThatPausedIsAFailure) {

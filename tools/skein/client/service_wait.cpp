@@ -6,7 +6,6 @@
 #include <chrono>
 #include <optional>
 #include <ostream>
-#include <ranges>
 #include <utility>
 
 #include "events/domain/service.h"
@@ -37,12 +36,14 @@ class ServiceWait {
         compared_version_{awaited_.index} {}
 
   const AwaitedService& awaited() const { return awaited_; }
-  const std::optional<int>& code() const { return code_; }  // none: it goes on
+  const std::optional<int>& code() const { return code_; }      // none: it goes on
+  const std::optional<Refusal>& lost() const { return lost_; }  // why the daemon has not answered
   const Stall& stall() const { return stall_; }
   std::int64_t up_at_ns() const { return up_at_ns_; }  // of its last task, once it has converged
 
   void look() {
     const Result<Seen> seen = see();
+    if (!seen && seen.refusal().code != Errc::not_found) return void(lost_ = seen.refusal());
     if (!seen) return void(code_ = session_.fail(seen.refusal()));
     const ProgressLine line = judge(*seen);
     if (!is_quiet_ && line.text != std::exchange(last_line_, line.text))
@@ -65,6 +66,8 @@ class ServiceWait {
       if (!seen) return session_.fail(seen.refusal());
       const ProgressLine line = judge(*seen);
       if (line.failure) return session_.complain(*line.failure);
+      if (const std::string why = early_failure_since(*seen, up_at_ns_); !why.empty())
+        return session_.complain("service " + awaited_.shown + " was up, but has failed since: " + why);
       if (line.over) break;
       session_.console.pause(kLookEvery);
     }
@@ -82,6 +85,8 @@ class ServiceWait {
     code_ = kDone;
     needs_recheck_ = !service::is_job(seen.service.spec());
     for (const Task& task : seen.tasks.tasks()) up_at_ns_ = std::max(up_at_ns_, task.status().at_ns());
+    if (seen.service.spec().has_global() && count_settled(seen).wanted == 0)
+      session_.console.err << "WARNING: no available node meets the constraints of service " << awaited_.shown << '\n';
     if (const std::string text = warning_of_paused_nodes(seen); !text.empty())
       session_.console.err << "WARNING: " << text << '\n';
   }
@@ -144,6 +149,7 @@ class ServiceWait {
   const std::optional<std::int64_t> clock_offset_ns_;
   std::uint64_t compared_version_;  // of the spec
   std::optional<int> code_;
+  std::optional<Refusal> lost_;
   std::string last_line_, trouble_;
   StallWatch stalls_;
   Stall stall_;
@@ -200,13 +206,18 @@ int converge(Session& session, const std::vector<AwaitedService>& services, bool
   waits.reserve(services.size());
   for (const AwaitedService& each : services) waits.emplace_back(session, each, output, offset_ns);
   const auto goes_on = [](const ServiceWait& wait) { return !wait.code(); };
+  int code = kDone;
   while (!interrupt.came()) {
-    for (ServiceWait& wait : waits | std::views::filter(goes_on)) wait.look();
+    for (ServiceWait& wait : waits)
+      if (code == kDone && goes_on(wait)) {
+        wait.look();
+        if (wait.lost()) code = session.fail(*wait.lost());
+      }
+    if (code != kDone) break;
     give_up_stalled(waits);
     if (std::ranges::none_of(waits, goes_on)) break;
     session.console.pause(kLookEvery);
   }
-  int code = kDone;
   for (const ServiceWait& wait : waits) code = std::max(code, wait.code().value_or(kDone));
   if (const auto left = std::ranges::find_if(waits, goes_on); left != waits.end()) {
     session.console.err << "\nThe operation continues in the background. To check its progress: skein service ps "

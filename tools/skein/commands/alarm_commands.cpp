@@ -26,6 +26,7 @@ constexpr const char* kReceiverSecretLabel = "skein.alarm";  // of a secret that
 
 struct ReceiverFlags {
   std::string name, type, secret, cluster_name;
+  std::vector<std::string> surplus;
   bool only_critical = false;
 };
 
@@ -60,6 +61,8 @@ Result<Outcome> remove_address(Session& session, const std::string& secret_id) {
 }
 
 int add_receiver(Session& session, const ReceiverFlags& flags) {
+  if (!flags.surplus.empty())
+    return session.misuse("the address is no argument, because it is secret: type it when asked, or pipe it in");
   const auto type = alarms::type_named(flags.type);
   if (!type) return session.misuse(std::string{"the type must be "} + kReceiverTypes);
   const auto cluster_name = flags.cluster_name.empty() ? oldest_manager(session) : flags.cluster_name;
@@ -86,8 +89,8 @@ int add_receiver(Session& session, const ReceiverFlags& flags) {
 }
 
 // Prints each name that `fill` and the cluster have accepted.
-int submit_for_each(Session& session, const std::vector<std::string>& names,
-                    void (*fill)(Command&, const std::string&)) {
+int submit_for_each(Session& session, const std::vector<std::string>& names, void (*fill)(Command&, const std::string&),
+                    const char* done_words = "") {
   int code = kDone;
   for (const std::string& name : names) {
     Command command;
@@ -95,7 +98,7 @@ int submit_for_each(Session& session, const std::vector<std::string>& names,
     if (const auto done = session.client->submit(std::move(command)); !done)
       code = session.complain(name + ": " + done.refusal().text);
     else
-      session.console.out << name << '\n';
+      session.console.out << name << done_words << '\n';
   }
   return code;
 }
@@ -126,9 +129,10 @@ int test_receivers(Session& session, std::vector<std::string> names) {
     for (const AlarmReceiver& receiver : known->alarms().receivers()) names.push_back(receiver.name());
     if (names.empty()) return session.complain("there is no receiver; see \"skein alarm add --help\"");
   }
-  return submit_for_each(session, names, [](Command& command, const std::string& name) {
-    command.mutable_test_alarm_receiver()->set_name(name);
-  });
+  return submit_for_each(
+      session, names,
+      [](Command& command, const std::string& name) { command.mutable_test_alarm_receiver()->set_name(name); },
+      " has taken the test");
 }
 
 int list_receivers(Session& session, const ReadFlags& flags) {
@@ -154,16 +158,25 @@ int list_receivers(Session& session, const ReadFlags& flags) {
   const int code = session.show(out, *options);
   for (const AlarmSilence& silence : answer->alarms().silences())
     if (silence.until_ns() > answer->at_ns())
-      session.console.err << printable("Silenced until {}: {}\n", time_json(silence.until_ns()).get<std::string>(),
+      session.console.err << printable("Silenced until {}: {}\n",
+                                       time_json(silence.until_ns() / kSecondNs * kSecondNs).get<std::string>(),
                                        silence.name().empty() ? "all" : silence.name());
   return code;
 }
 
-int silence_alarms(Session& session, const std::string& time, const std::vector<std::string>& names) {
+int silence_alarms(Session& session, const std::string& time, std::vector<std::string> names) {
   const Result<std::int64_t> for_ns = time == "off" ? 0 : parse_duration(time);
   if (!for_ns) return session.misuse("the time must be like 30m, 2h or 1d, or off");
+  if (names.empty() && *for_ns == 0) {
+    const auto known = session.client->survey(control::SurveyRequest::ALARMS);
+    if (!known) return session.fail(known.refusal());
+    for (const AlarmSilence& silence : known->alarms().silences())
+      if (silence.until_ns() > known->at_ns()) names.push_back(silence.name());
+  } else if (names.empty()) {
+    names.emplace_back();
+  }
   int code = kDone;
-  for (const std::string& name : names.empty() ? std::vector<std::string>{""} : names) {
+  for (const std::string& name : names) {
     Command command;
     command.mutable_silence_alarms()->set_name(name);
     command.mutable_silence_alarms()->set_for_ns(*for_ns);
@@ -179,6 +192,7 @@ void add_new_receiver(CLI::App& alarm, Session& session) {
   CLI::App* command = alarm.add_subcommand("add", "Add a receiver; its address is read from the standard input");
   const auto flags = std::make_shared<ReceiverFlags>();
   command->add_option("type", flags->type, kReceiverTypes)->required();
+  command->add_option("surplus", flags->surplus)->group("");
   command->add_option("--name", flags->name, "Of the receiver (default: its type)")->check(check_not_empty);
   command->add_option("--secret", flags->secret, "Take the address from this secret")->check(check_not_empty);
   command->add_flag("--only-critical", flags->only_critical, "Send no warnings");

@@ -18,7 +18,7 @@ namespace {
 constexpr std::size_t kFailuresOfStall = 3;
 constexpr std::int64_t kEarlyEnd_ns = 60 * kSecondNs;
 constexpr std::int64_t kFailureCounts_ns = 900 * kSecondNs;  // three times the longest back-off
-constexpr std::int64_t kPlacingPatience_ns = 30 * kSecondNs;
+constexpr std::int64_t kStallPatience_ns = 30 * kSecondNs;
 
 bool has_failed(const Task& task) {
   return task.status().state() == TASK_FAILED || task.status().state() == TASK_REJECTED;
@@ -27,7 +27,7 @@ bool has_failed(const Task& task) {
 // With a long restart delay, a program that ends with 0 is a periodic job.
 bool has_ended_early(const ServiceSpec& spec, const Task& task) {
   const bool quits = task.status().state() == TASK_COMPLETE && !service::is_job(spec) &&
-                     restart_delay::first_ns(spec) < kPlacingPatience_ns;
+                     restart_delay::first_ns(spec) < kStallPatience_ns;
   return (has_failed(task) || quits) &&
          (task.running_since_ns() == 0 || task.status().at_ns() - task.running_since_ns() < kEarlyEnd_ns);
 }
@@ -39,8 +39,12 @@ std::string failure_words(const Seen& seen, const Task& task) {
 
 }  // namespace
 
-// A slot that has a task on a node gets its chance, because an earlier cause may be gone.
+// A cause may be gone since the last failure, or go soon: a database without a health check may still be starting. So
+// the last failure must be late in the wait, and a slot that tries again gets its chance.
 Stall StallWatch::look_at_failures(const Seen& seen) {
+  if (first_look_ns_ == 0) first_look_ns_ = seen.at_ns;
+  const RestartPolicy& policy = seen.service.spec().task().restart();
+  if (policy.max_attempts() != 0 && policy.window_ns() == 0) return {};  // it ends by itself
   const bool by_node = service::is_global(seen.service.spec());
   const auto key_of = [&](const Task& task) {
     return std::pair{task.slot(), by_node ? task.node_id() : std::string{}};
@@ -64,7 +68,8 @@ Stall StallWatch::look_at_failures(const Seen& seen) {
       return std::max(at_ns, seen.at_ns) - one_ns < kFailureCounts_ns;
     };
     const auto count = std::ranges::count_if(failures_.at(slot) | std::views::values, is_recent);
-    if (!trying.contains(slot) && std::cmp_greater_equal(count, kFailuresOfStall))
+    if (!trying.contains(slot) && at_ns - first_look_ns_ >= kStallPatience_ns &&
+        std::cmp_greater_equal(count, kFailuresOfStall))
       return {Stall::Kind::stalled, fmt::format("its tasks fail again and again; {}", failure_words(seen, *task)),
               at_ns};
   }
@@ -82,10 +87,20 @@ Stall StallWatch::look(const Seen& seen, WallTime now) {
         reason == TaskStatus::DEPENDENCY_CYCLE)
       unplaced = &task;
   }
-  unplaced_since_ = unplaced == nullptr ? std::nullopt : std::optional{unplaced_since_.value_or(now)};
-  if (unplaced_since_ && now.ns - unplaced_since_->ns >= kPlacingPatience_ns)
-    return {Stall::Kind::stalled, "a task does not start; " + failure_words(seen, *unplaced)};
+  const bool has_no_node = seen.service.spec().has_global_job() && seen.counts.desired() + seen.counts.completed() == 0;
+  unplaced_since_ = unplaced == nullptr && !has_no_node ? std::nullopt : std::optional{unplaced_since_.value_or(now)};
+  if (unplaced_since_ && now.ns - unplaced_since_->ns >= kStallPatience_ns)
+    return {Stall::Kind::stalled, has_no_node ? "no available node meets its constraints"
+                                              : "a task does not start; " + failure_words(seen, *unplaced)};
   return waiting == nullptr ? Stall{} : Stall{Stall::Kind::waits_for_service, failure_words(seen, *waiting)};
+}
+
+std::string early_failure_since(const Seen& seen, std::int64_t since_ns) {
+  for (const Task& task : seen.tasks.tasks())
+    if (task.status().at_ns() > since_ns && has_failed(task) && has_ended_early(seen.service.spec(), task) &&
+        !outdated(seen, task))
+      return failure_words(seen, task);
+  return {};
 }
 
 std::string newest_failure(const Seen& seen, std::uint64_t spec_version) {

@@ -28,8 +28,11 @@ class StallWatch {
   // The ids and times of early ends, by slot and node. The history of tasks may be too short for them.
   std::map<std::pair<std::uint64_t, std::string>, std::map<std::string, std::int64_t>> failures_;
   std::optional<WallTime> unplaced_since_;
+  std::int64_t first_look_ns_ = 0;  // by the cluster's clock
 };
 
+// The error of an up-to-date task that has failed soon after its start, and after that time; empty: there is none.
+std::string early_failure_since(const Seen& seen, std::int64_t since_ns);
 // The error of the newest task that has failed with this spec version or a later one; empty: there is none.
 std::string newest_failure(const Seen& seen, std::uint64_t spec_version);
 
