@@ -99,7 +99,7 @@ Response ReaderLogin::log_in(const Request& request) const {
   if (!reader) return refuse_token(request, reader.refusal());
   Response response = plain_response(303, {}, "text/plain");
   response.headers = {{"Location", "/"},
-                      {"Set-Cookie", fmt::format("{}={}; Path=/; HttpOnly;{} SameSite=Strict", kCookie, token,
+                      {"Set-Cookie", fmt::format("{}={}; Path=/; HttpOnly;{} SameSite=Lax", kCookie, token,
                                                  request.peer.tls ? " Secure;" : "")}};
   return response;
 }

@@ -23,7 +23,9 @@
 #include "runtime/console/timeline.h"
 #include "runtime/console/usage_pages.h"
 #include "runtime/console/why_page.h"
+#include "runtime/event_stream/event_filters.h"
 #include "runtime/event_stream/log_line.h"
+#include "runtime/history/filter_check.h"
 #include "runtime/input/json_text.h"
 
 namespace skein {
@@ -106,7 +108,10 @@ Result<Json> events(const PageRequest& page) {
   const auto before = query.natural("before"), count = query.natural("count");
   if (!before) return before.refusal();
   if (!count) return count.refusal();
-  return event_page(page.gateway, {query.all("filter"), LogIndex{before->value_or(0)},
+  const auto filters = event_filters(query.all("filter"));
+  if (!filters) return filters.refusal();
+  if (auto valid = check_filter_forms(*filters); !valid) return valid.refusal();
+  return event_page(page.gateway, {*filters, LogIndex{before->value_or(0)},
                                    std::clamp<std::size_t>(count->value_or(100), 1, kEventsMax)});
 }
 
@@ -297,6 +302,7 @@ std::vector<Handler<ConsolePorts>> console_handlers() {
       {page_read("/data/usage"), data_handler<usage_page>},
       {page_read("/data/samples"), data_handler<samples_page>},
       {page_read("/data/uses"), data_handler<uses_page>},
+      {page_read("/data/images"), data_handler<images_page>},
       {page_read("/data/paths"), data_handler<paths_page>},
       {page_read("/data/routes"), data_handler<routes_page>},
       {page_read("/data/volumes"), data_handler<volumes_page>},

@@ -14,6 +14,7 @@ namespace {
 constexpr std::uint64_t kChunk = 1'024;
 constexpr std::uint64_t kLookedAtMax = 64 * kChunk;
 constexpr std::chrono::milliseconds kPageNoWait{0};
+constexpr int kReadsForNames = 8;  // of past states, for the names of what was removed
 
 // The kinds for which the page has details to link to.
 const char* kind_of(const Event& event) {
@@ -84,8 +85,9 @@ Result<Page> read_page(Gateway& gateway, const EventQuestion& question, std::uin
 
 void add_names(const Record& record, const View& view, EventNames& names) {
   for (const Event& event : record.events())
-    if (event.body_case() != Event::BODY_NOT_SET && !names.contains(event.id()))
-      names.emplace(event.id(), name_for_people(view, aggregate_of(event), event.id()));
+    if (event.body_case() != Event::BODY_NOT_SET)
+      if (std::string& name = names[event.id()]; name.empty())
+        name = name_for_people(view, aggregate_of(event), event.id());
 }
 
 Json record_to_json(const Record& record, const EventNames& names) {
@@ -124,6 +126,14 @@ Result<Json> event_page(Gateway& gateway, const EventQuestion& question) {
     gateway.read(look);
   else if (auto read = gateway.read_at(LogIndex{std::max<std::uint64_t>(1, end - 1)}, look); !read)
     return read.refusal();
+  int reads = 0;
+  for (const RecordPtr& record : page->records) {
+    const auto lacks_name = [&](const Event& event) {
+      return removes_object(event) && !event.has_task_reaped() && names[event.id()].empty();
+    };
+    if (std::ranges::any_of(record->events(), lacks_name) && ++reads <= kReadsForNames)
+      (void)gateway.read_at(LogIndex{record->index() - 1}, look);  // ids stay if that state is gone
+  }
   Json out{{"records", Json::array()}, {"next", page->next}};
   for (const RecordPtr& record : page->records) out["records"].push_back(record_to_json(*record, names));
   return out;

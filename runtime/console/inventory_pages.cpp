@@ -1,6 +1,7 @@
 #include "runtime/console/inventory_pages.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
 #include <vector>
@@ -80,6 +81,17 @@ Json volume_row_json(const ClusterVolume& state, const VolumeStatus& status) {
   return row;
 }
 
+// Tasks of earlier versions have other images than their service.
+std::map<std::string, int> running_by_image(const View& view, const Service& service) {
+  std::map<std::string, int> running{{service.spec().task().container().image(), 0}};
+  for (const TaskPtr& task : view.tasks_of_service(service.id())) {
+    const NodePtr node = task->status().state() == TASK_RUNNING ? view.node(task->node_id()) : nullptr;
+    if (!node || node->status().state() == NodeStatus::DOWN) continue;
+    if (const SpecPtr spec = view.spec_of(*task)) ++running[spec->spec().task().container().image()];
+  }
+  return running;
+}
+
 struct Inventory {
   ClusterPtr cluster;
   StoragePtr storage;
@@ -118,6 +130,18 @@ Result<Json> uses_page(const PageRequest& page) {
   for (const ServicePtr& service : services)
     for (const ServiceUse& use : uses_of(*service))
       out.push_back(Json{{"service", service->id()}, {"kind", aggregate_name(use.kind)}, {"names", use.names}});
+  return out;
+}
+
+Result<Json> images_page(const PageRequest& page) {
+  Json out = Json::array();
+  const Result<void> read = page.read([&](const View& view) {
+    for (const ServicePtr& service : view.services())
+      for (const auto& [image, running] : running_by_image(view, *service))
+        out.push_back(
+            Json{{"id", service->id()}, {"name", service->spec().name()}, {"image", image}, {"running", running}});
+  });
+  if (!read) return read.refusal();
   return out;
 }
 
@@ -171,8 +195,11 @@ Result<Json> volumes_page(const PageRequest& page) {
     out["volumes"].back()["services"] = uses.of_cluster_volumes.at(each.name());
   }
   for (const NodeVolumeUse& use : uses.of_node_volumes)
-    out["mounts"].push_back(
-        Json{{"name", use.name}, {"driver", use.driver}, {"service", use.service_id}, {"homes", use.homes}});
+    out["mounts"].push_back(Json{{"name", use.name},
+                                 {"driver", use.driver},
+                                 {"service", use.service_id},
+                                 {"homes", use.homes},
+                                 {"leftOn", use.left_on}});
   return out;
 }
 

@@ -9,6 +9,7 @@ namespace skein {
 
 // [{service, kind, names}]: the service uses the first object of that kind that has one of these names or ids.
 Result<Json> uses_page(const PageRequest& page);
+Result<Json> images_page(const PageRequest& page);  // [{id and name of a service, image, running}]
 Result<Json> routes_page(const PageRequest& page);
 Result<Json> paths_page(const PageRequest& page);  // between nodes; only of the present
 Result<Json> volumes_page(const PageRequest& page);

@@ -22,7 +22,7 @@ Answer with_key(Answer answer, const std::string& key, const std::string& cookie
     if (request.target.query.get("key") == key) {
       Response response = plain_response(303, {}, "text/plain");
       response.headers = {{"Location", "/"},
-                          {"Set-Cookie", fmt::format("{}={}; Path=/; HttpOnly; SameSite=Strict", cookie, key)}};
+                          {"Set-Cookie", fmt::format("{}={}; Path=/; HttpOnly; SameSite=Lax", cookie, key)}};
       return response;
     }
     if (request.cookie(cookie) != key)

@@ -93,7 +93,8 @@ Result<Response> service_output(const std::shared_ptr<Gateway>& gateway, const C
   const Query& query = request.target.query;
   const auto tail = query.natural("tail");
   if (!tail) return tail.refusal();
-  const auto until = query_time(query.get("until"));
+  const auto since = query_time(query.get("since")), until = query_time(query.get("until"));
+  if (!since) return since.refusal();
   if (!until) return until.refusal();
   const std::string search = query.get("search");
   if (search.size() > kConsoleSearchBytesMax)
@@ -104,6 +105,7 @@ Result<Response> service_output(const std::shared_ptr<Gateway>& gateway, const C
   found->query.out = !query.flag("stderr");
   found->query.follow = query.flag("follow");
   if (search.empty()) found->query.tail = std::min(tail->value_or(kConsoleTailMax), kConsoleTailMax);
+  found->query.since = since->value_or(WallTime{});
   found->query.until = until->value_or(WallTime{});
   Response response;
   response.content_type = "application/x-ndjson";

@@ -2,8 +2,8 @@
 //   {"task": id, "name": "web.1", "node": host name, "us": microseconds since 1970, "stderr": true, "text": ...}
 //   {"warning": what is missing, and why}
 //
-// Parameters: tail (of each task), until, follow, stderr (only that), search (a text, in upper or lower case), and task
-// (only this one, if it is of that service). Threads: the stream blocks the connection's.
+// Parameters: tail (of each task), since, until, follow, stderr (only that), search (a text, in upper or lower case),
+// and task (only this one, if it is of that service). Threads: the stream blocks the connection's.
 // Errors: not_found (no such service), invalid (a parameter).
 #pragma once
 #include <cstddef>

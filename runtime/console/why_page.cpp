@@ -21,7 +21,8 @@ TaskPtr newest_failure_of(const View& view, const TaskCounter& counter, const Se
   const bool is_job = service::is_job(service.spec());
   TaskPtr newest;
   for (TaskPtr& task : view.tasks_of_service(service.id())) {
-    if (!has_failed(task->status()) || (is_job && task->job_iteration() != service.job_status().iteration())) continue;
+    const bool has_ended = has_failed(task->status()) || (!is_job && task->status().state() == TASK_COMPLETE);
+    if (!has_ended || (is_job && task->job_iteration() != service.job_status().iteration())) continue;
     if (!newest || task->updated_at_ns() > newest->updated_at_ns()) newest = std::move(task);
   }
   const ServiceCounts counts = counter.count(service);

@@ -20,7 +20,8 @@ struct NodeVolumeUse {
   std::string name;  // as the spec has it, so it may be a template
   std::string driver;
   std::string service_id;
-  std::set<std::string> homes;  // host names of the nodes on which the log has placed it
+  std::set<std::string> homes;    // host names of the nodes on which the log has placed it
+  std::set<std::string> left_on;  // and of those on which data was left behind
 };
 struct VolumeUses {
   std::map<std::string, std::set<std::string>> of_cluster_volumes;  // ids of services, by the volume's name

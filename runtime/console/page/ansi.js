@@ -9,6 +9,7 @@ const SEQUENCE = /\x1b\[([0-9;:]*)m|\x1b\[[0-?]*[ -/]*[@-~]|\x1b\][^\x07\x1b]*(?
 
 function indexedColour(index) {
   if (index < 16) return COLOURS[index];
+  if (index === 16 || (index >= 232 && index < 244)) return COLOURS[0];  // black, and the darkest greys
   if (index >= 232) return `rgb(${Array(3).fill(8 + 10 * (index - 232)).join()})`;
   const levels = [36, 6, 1].map((weight) => Math.floor((index - 16) / weight) % 6);
   return `rgb(${levels.map((level) => level && 55 + 40 * level).join()})`;

@@ -1,7 +1,8 @@
 // The console's frame: the menu, the moment shown, and the state and problems of the cluster, which all pages use.
-import { Fragment, Link, Quiet, Trouble, address, h, load, readAddress, setNodes, setQuery, shellWord, useData, useEffect, useRef, useState, useTick, withQuery } from "./base.js";
+import { Fragment, Link, Lost, Quiet, Trouble, address, h, load, readAddress, setNodes, setQuery, shellWord, useData, useEffect, useMemo, useRef, useState, useTick, withQuery } from "./base.js";
 import { setManagerTime, setZone, zone } from "./moments.js";
 import * as overview from "./overview.js";
+import { changeAfter } from "./tabs.js";
 import { TimeBar } from "./time.js";
 
 // The address, the title in the menu, the file and its component, and the command that prints the same. A file is loaded
@@ -14,7 +15,7 @@ const MENU = [
   ["routes", "Routes", "routes", "Routes", "route ls"],
   ["volumes", "Volumes", "volumes", "Volumes", "volume ls"],
   ["containers", "Containers", "containers", "Containers"],
-  ["events", "Events", "events", "Events", "log tail"],
+  ["events", "Events", "events", "Events"],
   ["compare", "Compare", "compare", "Compare"],
   ["networks", "Networks", "lists", "Networks", "network ls"],
   ["images", "Images", "lists", "Images", "service ls"],
@@ -81,12 +82,12 @@ function useCluster(at) {
           set({ at, first, cluster: { ...cluster, tasks: rowsOf(cluster.tasks) } });
           if (at) return;
           await pause(4 * took);  // so that a large cluster that changes all the time does not keep the manager busy
-          while (!(await load("data/changes?after=" + cluster.index, signal)).changed);
+          await changeAfter(cluster.index, signal);
           await pause(200);  // changes come in groups
         } catch (error) {
           if (signal.aborted) return;
           set((old) => ({ at, first: old.first, cluster: old.at === at ? old.cluster : undefined, error: error.message }));
-          if (at) return;
+          if (at && !(error instanceof Lost)) return;
           await pause(1000);
         }
       }
@@ -97,15 +98,14 @@ function useCluster(at) {
   return state;
 }
 
-// -> {problems, note, error}; `problems` is undefined until those of that moment are known.
+// -> {problems, note, error}; `problems` is undefined until those of that moment are known. With an error, they are the last known.
 function useStatus(at, index) {
   const path = withQuery("data/status", { at });
   const asked = useRef(0);
   asked.current ||= index;  // the first answer is as new as the first state
   const found = useData(path, `${useTick(at ? 0 : STATUS_EVERY_S)} ${at || index === asked.current ? undefined : index}`);
-  return found.path === path ? (found.error ? { error: found.error } : found.data) : NOT_YET;
+  return useMemo(() => (found.path === path ? { ...found.data, error: found.error } : {}), [found, path]);
 }
-const NOT_YET = {};
 
 function useKeys() {
   useEffect(() => {
@@ -139,7 +139,7 @@ function Footer({ command, cluster, at, now }) {
   const name = now.id && ([...cluster.services, ...cluster.nodes, ...cluster.volumes].find((each) => each.id === now.id)?.name ?? now.id);
   return h("footer", null,
     command && ["tasks", null].includes(now.query.get("tab")) && h(Fragment, null, "The same in a terminal: ", h("code", null,
-      ["skein", command, at && now.page !== "events" && "--at " + cluster.index, name && shellWord(name)].filter((part) => part).join(" ")), ". "),
+      ["skein", command, at && "--at " + cluster.index, name && shellWord(name)].filter((part) => part).join(" ")), ". "),
     h("span", { className: "keys" }, "Keys: 1 to 9 open a page, / searches, t takes a time, n returns to now."));
 }
 

@@ -3,16 +3,21 @@ export const { createElement: h, Fragment, memo, useEffect, useLayoutEffect, use
 
 // ---- data ----
 
+export const RETRY_MS = 2000;
+
+// No answer has come, or none that will hold.
+export class Lost extends Error {}
+
 // Browsers break off requests when their machine gets a new address, as it does with each container; so it asks twice.
 export async function load(path, signal) {
   const response = await fetch(path, { signal }).catch(() => fetch(path, { signal })).catch((error) => {
-    throw signal?.aborted ? error : new Error("The manager does not answer. This page may be out of date.");
+    throw signal?.aborted ? error : new Lost("The manager does not answer. This page may be out of date.");
   });
   const answer = await response.json().catch((error) => {
-    if (response.ok) throw error;  // aborted, or broken off
+    if (response.ok) throw signal?.aborted ? error : new Lost("The manager's answer was broken off.");
     return { message: response.statusText };
   });
-  if (!response.ok) throw new Error(answer.message);
+  if (!response.ok) throw new (response.status >= 500 ? Lost : Error)(answer.message);
   return answer;
 }
 
@@ -24,26 +29,31 @@ export function withQuery(path, values) {
 
 // -> {data, error, path}. The data of the last path stays until that of the new one is there. A change of `again` asks
 // again, but only after the answer that is under way, so that a cluster that changes all the time gets answers, too.
+// A request that was lost is repeated.
 export function useData(path, again) {
   const [state, set] = useState({});
   const asker = useRef(null);
   useEffect(() => {
     if (!path) return undefined;
     const abort = new AbortController();
-    let wanted = false, busy = false;
+    let wanted = false, busy = false, retry = 0;
+    const failed = (error) => {
+      set((old) => ({ data: old.path === path ? old.data : undefined, error: error.message, path }));
+      if (error instanceof Lost) retry = setTimeout(() => asker.current?.(), RETRY_MS);
+    };
     asker.current = async () => {
       wanted = true;
       if (busy) return;
       for (busy = true; wanted && !abort.signal.aborted;) {
         wanted = false;
+        clearTimeout(retry);
         await load(path, abort.signal).then(
           (data) => abort.signal.aborted || set({ data, path }),
-          (error) => abort.signal.aborted ||
-            set((old) => ({ data: old.path === path ? old.data : undefined, error: error.message, path })));
+          (error) => abort.signal.aborted || failed(error));
       }
       busy = false;
     };
-    return () => { abort.abort(); asker.current = null; };
+    return () => { abort.abort(); clearTimeout(retry); asker.current = null; };
   }, [path]);
   useEffect(() => { asker.current?.(); }, [path, again]);
   return state;
@@ -120,9 +130,11 @@ export function Link({ to, id, more, children, ...rest }) {
   return h("a", { href: address(to, id, { at: readAddress().query.get("at"), ...more }), ...rest }, children);
 }
 
-export function setQuery(changes) {
+// The browser's Back undoes a change of the moment, unless it is `passing`.
+export function setQuery(changes, passing) {
   const { page, id, query } = readAddress();
-  history.replaceState(null, "", address(page, id, { ...Object.fromEntries(query), ...changes }));
+  const isStep = !passing && "at" in changes && changes.at !== (query.get("at") || "");
+  history[isStep ? "pushState" : "replaceState"](null, "", address(page, id, { ...Object.fromEntries(query), ...changes }));
   dispatchEvent(new HashChangeEvent("hashchange"));
 }
 
@@ -150,7 +162,7 @@ export function shellWord(word) { return /^[\w@%+=:,./-]+$/.test(word) ? word : 
 const GOOD = new Set(["running", "complete", "ready", "active", "completed", "valid", "serving", "current"]);
 const BAD = new Set(["failed", "rejected", "orphaned", "down", "disconnected", "given up", "failing", "crashing", "update paused",
   "rollback paused", "error", "expired", "silent", "dead", "unhealthy", "no tasks"]);
-const OVER = new Set(["shutdown", "remove", "stopped", "idle", "exited", "created", "unused"]);
+const OVER = new Set(["shutdown", "remove", "stopped", "idle", "exited", "created", "unused", "loading", "unknown"]);
 export function severityOf(state) {
   if (GOOD.has(state)) return "good";
   if (BAD.has(state)) return "bad";

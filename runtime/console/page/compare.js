@@ -31,19 +31,19 @@ function Changed({ object }) {
 }
 
 function Choice({ cluster, at, complain }) {
-  const before = (span) => () => setQuery({ from: new Date(shownTime(at, cluster) - span).toISOString() });
+  const choose = (from) => { complain(""); setQuery({ from }); };
+  const before = (span) => () => choose(new Date(shownTime(at, cluster) - span).toISOString());
   const submit = (event) => {
     event.preventDefault();
     const { at: from, error } = typedMoment(new FormData(event.target).get("from"));
-    complain(error);
-    if (!error) setQuery({ from });
+    if (error) complain(error); else choose(from);
   };
   return h("form", { className: "bar", onSubmit: submit },
     h("input", { name: "from", id: "search", placeholder: "Earlier moment", "aria-label": "Earlier moment", title: "For example " + TIME_EXAMPLES, autoComplete: "off" }),
     h("button", null, "Compare"),
     h("button", { type: "button", onClick: before(HOUR) }, "An hour before"),
     h("button", { type: "button", onClick: before(DAY) }, "A day before"),
-    h("button", { type: "button", onClick: () => setQuery({ from: cluster.index }) }, "Use the moment shown"));
+    h("button", { type: "button", onClick: () => choose(cluster.index) }, "Use the moment shown"));
 }
 
 export function Compare({ cluster, at, query }) {
@@ -51,15 +51,17 @@ export function Compare({ cluster, at, query }) {
   const typed = query.get("from"), only = query.get("service");
   const isTooEarly = /\D/.test(typed || "") && Date.parse(typed) <= Date.parse(cluster.first);
   const from = isTooEarly ? cluster.firstIndex : typed;
-  const other = useData(from && withQuery("data/cluster", { at: from }));
+  const otherPath = from && withQuery("data/cluster", { at: from });
+  const found = useData(otherPath), other = found.path === otherPath ? found : {};
   const [before, after] = other.data && other.data.index > cluster.index ? [cluster, other.data] : [other.data, cluster];
   const specs = useData(from && before && `data/compare?from=${before.index}&at=${after.index}`);
-  const error = complaint || other.error || specs.error;
-  const report = from && !error && specs.data;
+  const error = complaint || other.error || (before && specs.error);
+  const report = from && !error && before && specs.data?.from.index === before.index && specs.data;
   const observed = useMemo(() => (before ? observedChanges(before, after) : []), [before, after]).filter(([name]) => !only || name === only);
   const objects = report ? report.objects.filter((object) => !only || (object.kind === "service" && object.name === only)) : [];
   return h(Fragment, null, h("h1", null, "Compare two moments"), h(Choice, { cluster, at, complain }), h(Trouble, { error }),
     !from && h(Quiet, null, "Choose the earlier moment. The slider sets the later one."),
+    from && !report && !error && h(Quiet, null, "Comparing …"),
     report && h(Fragment, null,
       h("p", null, h("b", null, `${timeText(report.from.time)} → ${at || after !== cluster ? timeText(report.to.time) : "now"}`),
         isTooEarly && " (the log begins there)", " · ",

@@ -1,9 +1,9 @@
 // The log, newest first, with the filters of `skein log tail`; and one record in full.
-import { Fragment, Link, Trouble, h, load, setQuery, useData, useEffect, useState } from "./base.js";
+import { Command, Fragment, Link, Quiet, Trouble, h, load, setQuery, useData, useState } from "./base.js";
 import { Proof } from "./proof.js";
 import { EventLines, RecordHead, useNames } from "./records.js";
 
-const FILTERS = ["service", "node", "type", "principal", "via", "kind", "id"];
+const FILTERS = ["service", "stack", "node", "secret", "object", "type", "principal", "by", "via", "kind", "reason", "command", "aggregate", "id"];
 
 function Whole({ index }) {
   const { data, error } = useData("data/record?index=" + encodeURIComponent(index));
@@ -29,23 +29,30 @@ function FilterBar({ filters }) {
       onClick: () => setQuery({ filter: filters.filter((each) => each !== filter).join("\n") }) }, filter + " ×")));
 }
 
-export function Events({ cluster, at, query }) {
-  const filters = (query.get("filter") || "").split("\n").filter((each) => each);
-  const asked = filters.map((each) => "&filter=" + encodeURIComponent(each)).join("");
-  const first = useData(`data/events?count=100${at ? "&before=" + (cluster.index + 1) : ""}${asked}`, cluster.index);
-  const [older, setOlder] = useState({ records: [], next: 0 });
+// It follows the log until the reader asks for older events; then it stays, so that it has no gap.
+function Records({ cluster, at, asked }) {
+  const [held, hold] = useState(null);  // {records, next, index}
+  const newest = useData(!held && `data/events?count=100${at ? "&before=" + (cluster.index + 1) : ""}${asked}`, cluster.index);
   const [error, setError] = useState("");
   const named = useNames(cluster);
-  useEffect(() => setOlder({ records: [], next: 0 }), [asked, at]);
-  if (query.get("record")) return h(Whole, { index: query.get("record") });
-  const page = first.data || { records: [], next: 0 };
-  const records = [...page.records, ...older.records.filter((record) => !page.records.some((each) => each.index === record.index))];
-  const next = older.next === 0 && !older.records.length ? page.next : older.next;
-  const more = () => load(`data/events?count=200&before=${next}${asked}`).then(
-    (found) => setOlder({ records: [...older.records, ...found.records], next: found.next }), (why) => setError(why.message));
-  return h(Fragment, null, h("h1", null, "Events"), h(FilterBar, { filters }), h(Trouble, { error: first.error || error }),
-    records.length ? h("ol", { className: "chain" }, records.map((record) => h("li", { key: record.index, className: record.kind ? "person" : "" },
+  const page = held || newest.data;
+  if (!page) return newest.error ? h(Trouble, { error: newest.error }) : h(Quiet, null, "Reading the log …");
+  const more = () => load(`data/events?count=200&before=${page.next}${asked}`).then((found) => {
+    setError("");
+    hold({ records: [...page.records, ...found.records], next: found.next, index: held?.index ?? cluster.index });
+  }, (why) => setError(why.message));
+  return h(Fragment, null, h(Trouble, { error: error || (!held && newest.error) }),
+    held && held.index < cluster.index && h("p", null, "The log has grown since. ", h("button", { onClick: () => hold(null) }, "Show the newest events")),
+    page.records.length ? h("ol", { className: "chain" }, page.records.map((record) => h("li", { key: record.index, className: record.kind ? "person" : "" },
       h(RecordHead, { record }), h(EventLines, { events: record.events, named })))) :
-      first.data && h("p", { className: "quiet" }, "No events match the filters."),
-    next > 0 && h("p", null, h("button", { onClick: more }, "Older events")));
+      h(Quiet, null, page.next > 0 ? `No events since record ${page.next} match the filters.` : "No events match the filters."),
+    page.next > 0 && h("p", null, h("button", { onClick: more }, "Older events")));
+}
+
+export function Events({ cluster, at, query }) {
+  if (query.get("record")) return h(Whole, { index: query.get("record") });
+  const filters = (query.get("filter") || "").split("\n").filter((each) => each);
+  const asked = filters.map((each) => "&filter=" + encodeURIComponent(each)).join("");
+  return h(Fragment, null, h("h1", null, "Events"), h(FilterBar, { filters }), h(Records, { key: at + asked, cluster, at, asked }),
+    h(Command, { words: ["skein", "log", "tail", ...filters.flatMap((each) => ["--filter", each]), ...at ? ["--to", cluster.index] : []] }));
 }

@@ -1,5 +1,5 @@
 // The shorter lists, each with the services that use an object: networks, images, secrets and configs (their names only).
-import { Trouble, groupBy, h, imageName, sortedBy, useMemo } from "./base.js";
+import { Trouble, groupBy, h, imageName, sortedBy, useData, useMemo, withQuery } from "./base.js";
 import { timeText } from "./moments.js";
 import { List, STACK, USED_BY } from "./table.js";
 import { useUses, withUsers } from "./uses.js";
@@ -19,14 +19,17 @@ export function Networks({ cluster, at, query }) {
 
 const IMAGE_COLUMNS = [
   { name: "Image", of: (row) => imageName(row.id) },
-  { name: "Running tasks", of: (row) => row.services.reduce((sum, service) => sum + service.running, 0), number: true },
+  { name: "Running tasks", of: (row) => row.running, number: true },
   USED_BY,
   { name: "Digest", of: (row) => row.id.split("@")[1] || "", optional: true },
 ];
-export function Images({ cluster, query }) {
-  const rows = useMemo(() => [...groupBy(sortedBy(cluster.services, (service) => service.name), (service) => service.image)]
-    .map(([id, services]) => ({ id, services })), [cluster]);
-  return h(List, { title: "Images in use", label: "Image or service", columns: IMAGE_COLUMNS, rows, query, empty: "No images are in use." });
+export function Images({ cluster, at, query }) {
+  const { data, error } = useData(withQuery("data/images", { at }), cluster.index);
+  const rows = useMemo(() => [...groupBy(data || [], (use) => use.image)].map(([id, uses]) => ({
+    id, running: uses.reduce((sum, use) => sum + use.running, 0), services: sortedBy(uses, (service) => service.name),
+  })), [data]);
+  return h(List, { title: "Images in use", label: "Image or service", columns: IMAGE_COLUMNS, rows, query, empty: data ? "No images are in use." : "" },
+    h(Trouble, { error }));
 }
 
 export const FILE_COLUMNS = [

@@ -65,12 +65,14 @@ export function ticks(begin, end, most) {
   return found;
 }
 
-const UNITS = { s: SECOND, m: MINUTE, min: MINUTE, h: HOUR, d: DAY, w: 7 * DAY };
+const UNITS = { s: SECOND, m: MINUTE, h: HOUR, d: DAY, w: 7 * DAY };
+const SPAN = /(\d+(?:\.\d+)?|an?(?= )) *(s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:ours?)?|d(?:ays?)?|w(?:eeks?)?) */g;
 const TYPED = /^(yesterday|today|\d{4}-\d\d-\d\d)?[ t]*(?:([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?)? *(?:(z|utc)? *(?:([+-])(\d\d):?(\d\d)?)?)$/;
 
 function typedTime(text) {
-  const ago = /^-?(\d+(?:\.\d+)?) *(s|min|m|h|d|w)(?: ago)?$/.exec(text);
-  if (ago) return now() - ago[1] * UNITS[ago[2]];
+  const spans = [...text.matchAll(SPAN)];
+  if (spans.length && /^-?(ago)?$/.test(text.replace(SPAN, "")))
+    return spans.reduce((time, [, count, unit]) => time - (count.startsWith("a") ? 1 : count) * UNITS[unit[0]], now());
   if (text === "yesterday") return now() - DAY;
   const [, day, hours, minutes, seconds, utc, sign, zoneHours, zoneMinutes] = TYPED.exec(text) || [];
   if (!day && !hours) return NaN;
@@ -93,7 +95,11 @@ export function typedMoment(typed) {
   if (/^#?\d+$/.test(text)) return { at: text.replace("#", "") };
   const time = typedTime(text);
   if (!(time >= 0)) return { error: `This is not a time. Examples: ${TIME_EXAMPLES}.` };
-  return time > now() ? { error: "This time is in the future." } : { at: new Date(time).toISOString() };
+  if (time > now()) return { error: "This time is in the future." };
+  // Times are shown without their last digits, so one with seconds stands for the end of its last digit.
+  const seconds = /\d:\d\d:\d\d(?:\.(\d+))?/.exec(text);
+  const last = seconds && Math.round(time) + 10 ** Math.max(0, 3 - (seconds[1]?.length ?? 0)) - 1;
+  return { at: last && last < now() ? new Date(last).toISOString().replace("Z", "999999Z") : new Date(seconds ? now() : time).toISOString() };
 }
 
 // The time that a page shows: the one in the address, else that of the record.

@@ -1,12 +1,12 @@
 // The output of a service or a task, in the order of its times, followed and searched. Each line of the stream is a JSON
 // object: a line of output, or a warning.
 import { ansiText } from "./ansi.js";
-import { Fragment, Link, Quiet, Trouble, counted, h, memo, setQuery, useEffect, useLayoutEffect, useRef, useState, withNodeNames, withQuery } from "./base.js";
-import { exactText, inZone, shownTime } from "./moments.js";
+import { Fragment, Link, Quiet, RETRY_MS, Trouble, counted, h, memo, setQuery, useEffect, useLayoutEffect, useRef, useState, withNodeNames, withQuery } from "./base.js";
+import { exactText, inZone, now, shownTime } from "./moments.js";
+import { useStreamTurn } from "./tabs.js";
 
 const LINES_MAX = 2000;
 const SHOW_EVERY_MS = 150;
-const RETRY_MS = 2000;
 const TASK_COLOURS = 6;
 
 async function readObjects(response, take) {
@@ -22,30 +22,36 @@ async function readObjects(response, take) {
 
 const NOTHING = { lines: [], warnings: [] };
 
-// -> {lines, warnings, error, hasEnded}
-export function useOutput(path) {
+// Reads `path`, unless it is to wait. A search that is followed has two parts, because only the end of a stream shows
+// that all earlier lines were searched. -> {lines, warnings, error, hasEnded, isSearched}
+export function useOutput(path, { waits, follows, searches } = {}) {
   const [state, set] = useState(NOTHING);
   const [round, setRound] = useState(0);
   useEffect(() => set(NOTHING), [path]);
   useEffect(() => {
+    if (waits) return undefined;
     const abort = new AbortController();
-    let lines = [], warnings = [], timer = 0, count = 0;
+    let lines = [], warnings = [], timer = 0, count = 0, isSearched = false;
     const show = (end) => {
       clearTimeout(timer);
       timer = 0;
       lines = lines.sort((a, b) => a.us - b.us).slice(-LINES_MAX);
-      if (!abort.signal.aborted) set({ lines: [...lines], warnings, ...end });
+      if (!abort.signal.aborted) set({ lines: [...lines], warnings, isSearched, ...end });
     };
     const take = (object) => {
       if (object.warning) warnings = [...new Set([...warnings, object.warning])].slice(-10); else lines.push({ ...object, key: count += 1 });
       timer ||= setTimeout(show, SHOW_EVERY_MS);
     };
-    fetch(path, { signal: abort.signal }).then(async (response) => {
+    const read = async (more) => {
+      const response = await fetch(path + more, { signal: abort.signal });
       if (!response.ok) throw new Error((await response.json()).message);
-      timer = setTimeout(show, SHOW_EVERY_MS);
+      timer ||= setTimeout(show, SHOW_EVERY_MS);
       await readObjects(response, take);
-      show({ hasEnded: true });
-    }).catch((why) => {
+      isSearched = true;
+    };
+    const began = new Date(now()).toISOString();
+    const reading = follows && searches ? read("&until=" + began).then(() => read("&follow=1&since=" + began)) : read(follows ? "&follow=1" : "");
+    reading.then(() => show({ hasEnded: true }), (why) => {
       if (abort.signal.aborted) return;
       clearTimeout(timer);
       const isLost = why instanceof TypeError;
@@ -53,7 +59,7 @@ export function useOutput(path) {
       if (isLost) timer = setTimeout(() => setRound(round + 1), RETRY_MS);
     });
     return () => { abort.abort(); clearTimeout(timer); };
-  }, [path, round]);
+  }, [path, round, waits, follows]);
   return state;
 }
 
@@ -63,7 +69,7 @@ const Line = memo(({ line, sought }) => h("div", { className: line.stderr ? "std
   line.us && h("time", null, exactText(line.us / 1000), " "),
   line.name && h(Link, { to: "why", id: "task/" + line.task, tabIndex: -1, className: "task" + colourOf(line.task),
     title: `Task ${line.task}` + (line.node ? ` on ${line.node}` : "") }, line.name), line.name && " ",
-  h("span", null, ansiText(line.text.replace(/\r?\n$/, ""), sought))));
+  h("span", null, ansiText(line.text.replace(/[\r\n]+$/, "").replaceAll("\r", "\n"), sought))));
 
 // It stays at its end as lines arrive, unless the reader has scrolled up.
 export function Lines({ lines, sought, empty }) {
@@ -78,28 +84,37 @@ export function Warnings({ of }) {
   return of.length > 0 && h("div", { className: "warning" }, of.map((text) => h("p", { key: text }, withNodeNames(inZone(text)))));
 }
 
+function emptyText(sought, isSearched, warnings) {
+  if (!sought) return isSearched ? "No output." : "No output so far.";
+  if (!isSearched) return "Searching …";
+  return warnings.length ? "No line that could be read has this text." : "No line has this text.";
+}
+
 export function Output({ service, cluster, at, query }) {
   const sought = query.get("filter") || "", task = query.get("task"), onlyErrors = query.get("stderr");
   const wait = useRef(0);
   useEffect(() => () => clearTimeout(wait.current), []);
   const tail = task ? LINES_MAX : Math.max(10, Math.min(500, Math.floor(LINES_MAX / Math.max(1, service.desired))));
   const [firstTail] = useState(tail);  // scaling does not restart the stream
-  const { lines, warnings, error, hasEnded } = useOutput(withQuery("output/service/" + service.id, {
-    task, tail: task ? tail : firstTail, search: sought, stderr: onlyErrors, follow: !at && 1, until: at && new Date(shownTime(at, cluster)).toISOString(),
-  }));
+  const waits = !useStreamTurn(!at) && !at;
+  const { lines, warnings, error, hasEnded, isSearched } = useOutput(withQuery("output/service/" + service.id, {
+    task, tail: task ? tail : firstTail, search: sought, stderr: onlyErrors, until: at && new Date(shownTime(at, cluster)).toISOString(),
+  }), { waits, follows: !at, searches: Boolean(sought) });
+  const field = useRef(null);
+  useEffect(() => { if (document.activeElement !== field.current || !wait.current) field.current.value = sought; }, [sought]);
   const search = ({ target }) => {
     clearTimeout(wait.current);
-    wait.current = setTimeout(() => setQuery({ filter: target.value }), 300);
+    wait.current = setTimeout(() => { wait.current = 0; setQuery({ filter: target.value }); }, 300);
   };
   return h(Fragment, null,
     h("div", { className: "bar" },
-      h("input", { type: "search", id: "search", defaultValue: sought, placeholder: "Search the output", "aria-label": "Search the output", onChange: search }),
+      h("input", { type: "search", id: "search", ref: field, defaultValue: sought, placeholder: "Search the output", "aria-label": "Search the output", onChange: search }),
       h("label", null, h("input", { type: "checkbox", checked: Boolean(onlyErrors), onChange: () => setQuery({ stderr: onlyErrors ? "" : "1" }) }), " only stderr"),
       task && h("button", { onClick: () => setQuery({ task: "" }), title: "Show all tasks" }, `only ${lines[0]?.name || "one task"} ×`),
       h("span", { className: "quiet" }, (lines.length === LINES_MAX ? "the last " : "") + counted(lines.length, "line"),
-        at ? " until that moment" : hasEnded ? "; the stream has ended" : ", following")),
+        at ? " until that moment" : waits ? "; waiting, as three windows follow output at most" : hasEnded ? "; the stream has ended" : ", following")),
     h(Trouble, { error }), h(Warnings, { of: warnings }),
-    h(Lines, { lines, sought, empty: sought ? "No line has this text." : hasEnded ? "No output." : "No output so far." }),
+    h(Lines, { lines, sought, empty: error || waits ? "" : emptyText(sought, isSearched, warnings) }),
     h(Quiet, null, sought ? `At most the last ${LINES_MAX} matching lines. All of them: ` : `At most the last ${task ? tail : firstTail} lines of each task. All of them: `,
       h("code", null, `skein service logs ${task || service.name}`)));
 }

@@ -1,5 +1,5 @@
 // The cluster on one page: its problems, counts, updates under way, and a map of the nodes with a square for each task.
-import { Fragment, Link, Quiet, Trouble, bytesText, counted, h, memo, severityOf, sortedBy, useIsPainted, useMemo, useUsage } from "./base.js";
+import { Fragment, Link, Quiet, Trouble, bytesText, coresText, counted, h, memo, severityOf, sortedBy, useIsPainted, useMemo, useUsage } from "./base.js";
 import { Problems } from "./problems.js";
 
 const RUNNING = 512, COMPLETE = 576;
@@ -31,10 +31,10 @@ function Squares({ counts, total }) {
   return h("svg", { width: ACROSS * SIDE, height: Math.ceil(place / ACROSS) * SIDE, "aria-hidden": true }, paths);
 }
 
-function Meter({ name, used, of, text }) {
+function Meter({ name, used, of, text, figure }) {
   const percent = Math.min(100, Math.round(100 * used / of));
   return of > 0 && h("span", { className: "meter", title: text }, name,
-    h("i", null, h("i", { className: percent >= 90 ? "full" : undefined, style: { width: percent + "%" } })), percent + " %");
+    h("i", null, h("i", { className: percent >= 90 ? "full" : undefined, style: { width: percent + "%" } })), figure ?? percent + " %");
 }
 
 const NodeMap = memo(({ cluster, at }) => {
@@ -56,7 +56,7 @@ const NodeMap = memo(({ cluster, at }) => {
     return h(Link, { key: node.id, to: "node", id: node.id, title: node.name, className: severityOf(node.state) },
       h("span", { className: "state " + severityOf(node.state) }, node.name.split(".")[0]),
       h("span", { className: "quiet" }, words.filter((word) => word).join(", ")),
-      use && h(Meter, { name: "CPU", used: use.cpu, of: node.cpus, text: `${use.cpu.toFixed(1)} of ${node.cpus} CPUs` }),
+      use && h(Meter, { name: "CPU", used: use.cpu, of: node.cpus, figure: coresText(use.cpu), text: `${use.cpu.toFixed(1)} of ${node.cpus} CPUs` }),
       use && h(Meter, { name: "Mem", used: use.memory, of: node.memory, text: `${bytesText(use.memory)} of ${bytesText(node.memory)}` }),
       h(Squares, { counts, total }));
   }));
@@ -91,7 +91,7 @@ function UnderWay({ cluster, problems }) {
 }
 
 function Verdict({ status: { problems, note, error } }) {
-  if (!problems) return h("h1", { "aria-busy": !error }, error ? "The problems are not known" : "Looking for problems …");
+  if (!problems || error) return h("h1", { "aria-busy": !error }, error ? "The problems are not known" : "Looking for problems …");
   if (!problems.length) return h("h1", { className: "state " + (note ? "waits" : "good") }, note ? "No known problems" : "No problems");
   return h("h1", { className: "state " + (problems.some((each) => each.severity === "critical") ? "bad" : "waits") }, counted(problems.length, "problem"));
 }

@@ -1,9 +1,10 @@
 // The plan for going back to the moment shown, and the command that does it. The console itself changes nothing.
-import { Command, Fragment, Link, Quiet, Trouble, counted, h, setQuery, sortedBy, useData, withQuery } from "./base.js";
+import { Command, Fragment, Link, Quiet, Trouble, counted, h, setQuery, sortedBy, useData, useTick, withQuery } from "./base.js";
 import { Fields } from "./changes.js";
 import { inZone, timeText, zoneText } from "./moments.js";
 
 function Scope({ cluster, stack, service }) {
+  const services = [...cluster.services, ...useData("data/cluster?brief=1", useTick(3)).data?.services ?? []];  // of then, and of now
   const names = (list, chosen) => sortedBy([...new Set([...list, chosen])].filter((name) => name), (name) => name);
   const group = (label, kind, list) => h("optgroup", { label }, list.map((name) => h("option", { key: name, value: `${kind}/${name}` }, `${kind} ${name}`)));
   const choose = ({ target }) => {
@@ -13,8 +14,8 @@ function Scope({ cluster, stack, service }) {
   return h("p", null, h("label", null, "Go back with ",
     h("select", { id: "scope", value: stack ? "stack/" + stack : service ? "service/" + service : "stack/", onChange: choose },
       h("option", { value: "stack/" }, "the whole cluster"),
-      group("Stacks", "stack", names(cluster.services.map((each) => each.stack), stack)),
-      group("Services", "service", names(cluster.services.map((each) => each.name), service)))));
+      group("Stacks", "stack", names(services.map((each) => each.stack), stack)),
+      group("Services", "service", names(services.map((each) => each.name), service)))));
 }
 
 function Steps({ plan, scope }) {
@@ -38,7 +39,7 @@ function Steps({ plan, scope }) {
 export function Plan({ cluster, at, query }) {
   const scope = { stack: query.get("stack"), service: query.get("stack") ? null : query.get("service") };
   const path = at && withQuery("data/plan", { at: cluster.index, ...scope });
-  const plan = useData(path);
+  const plan = useData(path, useTick(3));  // it leads from the present, which `cluster` does not follow
   if (!at) return h(Fragment, null, h("h1", null, "Plan for going back"), h(Quiet, null, "Choose a moment with the slider, or type a time."));
   return h(Fragment, null,
     h("h1", null, `Plan for going back to ${timeText(cluster.time)} ${zoneText(cluster.time)}`),

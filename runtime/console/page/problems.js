@@ -1,8 +1,10 @@
 // Problems as `skein status` lists them: what is wrong, since when and why, with links to the cause and the output.
-import { Fragment, Joined, Link, h, useState } from "./base.js";
+import { Fragment, Joined, Link, groupBy, h, useState } from "./base.js";
 import { inZone, shownTime, spanText, timeText } from "./moments.js";
 
 const SHOWN_AT_FIRST = 10;
+
+function identityOf({ code, id, name }) { return `${code} ${id} ${name}`; }
 
 function linkTo(problem) {
   const { kind, id, name } = problem;
@@ -30,7 +32,9 @@ export function Problems({ problems, cluster, at }) {
   if (!problems?.length) return null;
   const shown = all ? problems : problems.slice(0, SHOWN_AT_FIRST);
   const time = shownTime(at, cluster);
+  const alike = groupBy(shown, identityOf);
+  const keyOf = (problem) => `${identityOf(problem)} ${alike.get(identityOf(problem)).indexOf(problem)}`;
   return h(Fragment, null,
-    h("ul", { className: "problems" }, shown.map((problem, i) => h(Problem, { key: i, problem, time }))),
+    h("ul", { className: "problems" }, shown.map((problem) => h(Problem, { key: keyOf(problem), problem, time }))),
     shown.length < problems.length && h("p", null, h("button", { onClick: () => showAll(true) }, `Show all ${problems.length} problems`)));
 }

@@ -1,5 +1,5 @@
 // Whether records are covered by a signed head of the log, by whose keys, and the claim that proves it to others.
-import { Fragment, Trouble, h, useData, withQuery } from "./base.js";
+import { Fragment, Trouble, h, useData, useTick, withQuery } from "./base.js";
 
 function Signers({ head }) {
   return h("ul", null, head.signers.map((signer) => h("li", { key: signer.key + signer.name }, signer.name, " ",
@@ -10,7 +10,7 @@ function Signers({ head }) {
 // proves the present state only.
 export function Proof({ of, indexes, name, at }) {
   const newest = Math.max(...indexes);
-  const { data: head, error } = useData("data/head", newest);
+  const { data: head, error } = useData("data/head", `${newest} ${useTick(3)}`);  // signing adds no record
   const file = `claim-${name}.json`;
   const covered = head && newest <= head.records;
   return h(Fragment, null, h("h2", null, "Proof"), h(Trouble, { error }),

@@ -1,21 +1,25 @@
 // HTTP routes, the certificates of their hosts, and the entry nodes that serve them.
-import { Fragment, Link, State, Trouble, h, useData, useTick, withQuery } from "./base.js";
+import { Fragment, Link, Quiet, State, Trouble, h, useData, useTick, withQuery } from "./base.js";
 import { inZone, timeText } from "./moments.js";
 import { List, ServiceLinks, Table } from "./table.js";
 
-function conditionOf(route, service) {
+// `isLive`: the entry nodes have said how they fare. The log does not have that.
+function conditionOf(route, service, status, isLive) {
   if (route.error) return "error";
   if (route.options.includes("maintenance")) return "maintenance";
-  return service.running ? "serving" : "no tasks";
+  if (!service.running) return "no tasks";
+  if (status.problems?.some((problem) => problem.code === "route-errors" && problem.id === service.id)) return "failing";
+  return isLive ? "serving" : "unknown";
 }
 
 // -> {rows, certificates, entries, note, error}
-export function useRoutes(cluster, at) {
+export function useRoutes({ cluster, status, at }) {
   const { data, error } = useData(withQuery("data/routes", { at }), `${cluster.index} ${useTick(at ? 0 : 15)}`);
+  const isLive = !at && !error && !data?.note;
   const services = new Map(cluster.services.map((service) => [service.id, service]));
   const certificates = new Map((data?.certificates || []).map((each) => [each.name, each]));
   const rows = (data?.routes || []).filter((route) => services.has(route.service)).map((route) => ({
-    ...route, id: route.place, services: [services.get(route.service)], condition: conditionOf(route, services.get(route.service)),
+    ...route, id: route.place, services: [services.get(route.service)], condition: conditionOf(route, services.get(route.service), status, isLive),
     certificate: route.https !== "off" && certificates.get(route.place.split("/")[0]),
   }));
   return { ...data, rows, error };
@@ -52,12 +56,13 @@ const ENTRY_COLUMNS = [
   { name: "Error", of: (row) => row.error || "", optional: true },
 ];
 
-export function Routes({ cluster, at, query }) {
-  const { rows, routes, certificates, entries, note, error } = useRoutes(cluster, at);
+export function Routes({ cluster, status, at, query }) {
+  const { rows, routes, certificates, entries, note, error } = useRoutes({ cluster, status, at });
   return h(Fragment, null,
     h(List, { title: "Routes", label: "Host, path or service", query, columns: ROUTE_COLUMNS, rows,
       empty: routes ? "There are no routes. The labels skein.http.host and skein.http.port give a service one." : "" },
-    h(Trouble, { error }), note && h("p", { className: "warning" }, note)),
+    h(Trouble, { error }), note && h("p", { className: "warning" }, note),
+    at && rows.length > 0 && h(Quiet, null, "Whether a route answered is not known for the past, unless a problem was logged.")),
     certificates?.length > 0 && h(Fragment, null, h("h2", null, "Certificates"),
       h(Table, { columns: CERTIFICATE_COLUMNS, rows: certificates, filter: (query.get("filter") || "").split("/")[0] })),
     entries?.length > 0 && h(Fragment, null, h("h2", null, "Entry nodes"), h(Table, { columns: ENTRY_COLUMNS, rows: entries })));

@@ -13,13 +13,16 @@ export function replicasText(service) {
 
 // `coming`: it has a task that has not started yet.
 function conditionOf(service, problems, coming) {
+  const has = (code) => problems.some((problem) => problem.code === code);
   if (service.mode.endsWith("job")) {
-    if (problems.length) return "failed";
+    if (has("job-failed")) return "failed";
+    if (problems.length && !service.running) return "waiting";
     return service.running ? "running" : coming ? "starting" : service.completed ? "completed" : "idle";
   }
   const lacks = service.running < service.desired;
-  if (problems.some((problem) => problem.code === "service-given-up") && !service.running) return "given up";
-  if (problems.some((problem) => problem.code === "service-crash-loop")) return "crashing";
+  if (has("service-given-up") && !service.running) return "given up";
+  if (has("service-crash-loop")) return "crashing";
+  if (has("route-errors") && !lacks) return "failing";
   if (UPDATES[service.update]) return UPDATES[service.update];
   if (problems.length && lacks) return service.running === 0 ? "down" : "degraded";
   if (problems.length) return service.update === "rollback_completed" ? "rolled back" : "degraded";
@@ -37,7 +40,8 @@ export function useServices({ cluster, status, at }) {
     return sortedBy(cluster.services.map((service, i) => {
       const problems = problemsOf.get(service.id) || [];
       const { cpu = -1, memory = -1 } = used.get(service.id) || {};
-      return { ...service, problems, cpu, memory, condition: conditionOf(service, problems, coming.has(i)) };
+      const condition = status.problems ? conditionOf(service, problems, coming.has(i)) : status.error ? "unknown" : "loading";
+      return { ...service, problems, cpu, memory, condition };
     }), (service) => (service.problems.length ? "a" : "b") + service.name);
   }, [cluster, status, used]);
   return { services, note };

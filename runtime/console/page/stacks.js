@@ -44,7 +44,7 @@ export function Stack(page) {
   const { cluster, status, at, id } = page;
   const services = useServices(page).services.filter((service) => service.stack === id);
   const { uses, error } = useUses(cluster, at);
-  const volumes = useVolumes(cluster, at), routes = useRoutes(cluster, at);
+  const volumes = useVolumes(cluster, at), routes = useRoutes(page);
   const why = (text) => h(Link, { to: "why", id: "stack/" + id }, text);
   if (!services.length) return h(Quiet, null, "There is no such stack at this moment. ", why("Look for it in the log"));
   const belongs = (row) => row.stack === id || row.services?.some((service) => service.stack === id);

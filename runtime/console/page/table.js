@@ -10,7 +10,12 @@ function Row({ row, columns }) {
       column.show ? column.show(row) : column.of(row))));
 }
 
-// columns: [{name, of: row => text or number, show: row => element, number, narrow, optional}]. `of` is searched and
+function cellText(column, row) {
+  const shown = column.show?.(row);
+  return column.show && typeof shown !== "object" ? shown || "" : column.of(row);
+}
+
+// columns: [{name, of: row => text or number, show: row => element or text, number, narrow, optional}]. `of` is
 // sorted. An optional column is left out if no row has a value. `order`: the first sort; a column of -1 keeps the order.
 export function Table({ columns: allColumns, rows, empty, filter, order }) {
   const [sort, setSort] = useState(order || { column: allColumns[0].name, down: false });
@@ -19,7 +24,7 @@ export function Table({ columns: allColumns, rows, empty, filter, order }) {
   const columns = allColumns.filter((column) => !column.optional || rows.some((row) => ![-1, ""].includes(column.of(row))));
   const shown = useMemo(() => {
     const words = (filter || "").toLowerCase().split(/\s+/).filter((word) => word);
-    const text = (row) => columns.map((column) => column.of(row)).join(" ").toLowerCase();
+    const text = (row) => columns.map((column) => cellText(column, row)).join(" ").toLowerCase();
     const kept = words.length ? rows.filter((row) => words.every((word) => text(row).includes(word))) : rows;
     const by = columns.find((column) => column.name === sort.column);
     return by ? sortedBy(kept, by.of, sort.down) : kept;
@@ -46,7 +51,7 @@ export const AS_GIVEN = { column: -1 };
 
 export function Search({ value, label }) {
   return h("input", {
-    type: "search", id: "search", defaultValue: value, placeholder: label, "aria-label": label,
+    type: "search", id: "search", value, placeholder: label, "aria-label": label,
     onChange: (event) => setQuery({ filter: event.target.value }),
   });
 }

@@ -5,11 +5,11 @@ import { AS_GIVEN, Table } from "./table.js";
 
 function endText(task) {
   const told = (task.text || "").includes(`(${task.exitCode})`);
-  const parts = [task.text, task.exitCode && !told && `exit code ${task.exitCode}`, task.outOfMemory && "out of memory"];
+  const parts = [task.text, task.exitCode && !told && `exit code ${task.exitCode}`, task.outOfMemory && !task.text?.includes("out of memory") && "out of memory"];
   return parts.filter((part) => part).join(", ");
 }
 
-export function taskName(task) { return `${task.serviceName || task.service}.${task.slot || task.nodeName}`; }
+export function taskName(task) { return [task.serviceName || task.service, task.slot || task.nodeName].filter((part) => part).join("."); }
 
 const COLUMNS = [
   { name: "Task", of: taskName, show: (row) => h(Link, { to: "why", id: "task/" + row.id, title: "Why " + row.id }, taskName(row)) },

@@ -95,7 +95,7 @@ export function TimeBar({ at, cluster, first, page, onZone }) {
     move(step);
     clearTimeout(wait.current);
     wait.current = setTimeout(() => {
-      setQuery({ at: step === STEPS && end === last.current ? "" : new Date(timeAt(step)).toISOString() });
+      setQuery({ at: step === STEPS && end === last.current ? "" : new Date(timeAt(step)).toISOString() }, Boolean(at));
       move(null);
     }, 120);
   };

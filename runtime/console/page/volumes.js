@@ -11,7 +11,7 @@ function nodeVolumes(cluster, mounts, servicesOf) {
     const nodes = uses.flatMap(({ homes, service }) =>
       (homes.length ? homes : (tasksOf.get(service) || []).map((task) => cluster.nodes[task[1]]?.name)));
     return { id: "node/" + name, name, driver: uses[0].driver, services: servicesOf(uses.map((use) => use.service)),
-      nodes: [...new Set(nodes)].filter((node) => node) };
+      nodes: [...new Set(nodes)].filter((node) => node), leftOn: [...new Set(uses.flatMap((use) => use.leftOn))].filter((node) => !nodes.includes(node)) };
   });
 }
 
@@ -36,7 +36,8 @@ const nodesText = ({ nodes, movesTo }) => (nodes.length > 5 ? `${nodes.length} n
 export const VOLUME_COLUMNS = [
   { name: "Name", of: (row) => row.name, show: (row) => (row.isShared ? h(Link, { to: "volume", id: row.id }, row.name) : row.name) },
   { name: "Driver", of: (row) => row.driver },
-  { name: "Data on", of: nodesText },
+  { name: "Data on", of: (row) => nodesText(row) || (row.isShared ? "no node yet" : "unknown") },
+  { name: "Earlier data left on", of: (row) => (row.leftOn || []).join(", "), optional: true },
   { name: "Copies on", of: (row) => (row.copies || []).map((copy) => copy.node).join(", "), optional: true },
   { name: "Size", of: (row) => row.used ?? -1, show: (row) => row.used > 0 && bytesText(row.used), number: true, optional: true },
   { name: "Backup", of: backupText, optional: true },

@@ -1,5 +1,6 @@
 #include "runtime/containers/logs/scope_logs.h"
 
+#include <re2/re2.h>
 #include <sys/epoll.h>
 
 #include <algorithm>
@@ -50,7 +51,12 @@ bool LineFilter::passes(std::string_view line) const {
   if (!pattern_) return true;
   if (line.ends_with('\n')) line.remove_suffix(1);
   if (line.ends_with('\r')) line.remove_suffix(1);
-  return pattern_->found_in(line);
+  if (!line.contains('\x1b')) return pattern_->found_in(line);
+  // Colours may stand between the words that a person sees.
+  static const RE2 kControlSequence{R"(\x1b\[[0-?]*[ -/]*[@-~])"};
+  std::string shown{line};
+  RE2::GlobalReplace(&shown, kControlSequence, "");
+  return pattern_->found_in(shown);
 }
 
 // Other threads write to it.

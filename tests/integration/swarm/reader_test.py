@@ -150,7 +150,7 @@ class ReaderTest(unittest.TestCase):
         self.noted("login", "client at " + self.outside_address)
         status, head = self.ask(manager, CONSOLE, "/login", "-D", "-", "-c", jar, "--data-urlencode", "token=" + token)
         self.assertEqual(status, "303")
-        self.assertRegex(head, "Set-Cookie: skein_token=.*HttpOnly; Secure; SameSite=Strict")
+        self.assertRegex(head, "Set-Cookie: skein_token=.*HttpOnly; Secure; SameSite=Lax")
         self.assertEqual(self.ask(manager, CONSOLE, "/data/cluster", "-b", jar)[0], "200")
         self.assertEqual(self.ask(manager, CONSOLE, "/login", "-H", "Origin: https://evil.example", "-d",
                                   "token=" + token)[0], "403")

@@ -80,6 +80,9 @@ class ConsolePagesTest(ConsoleCase):
                 self.has("tr", *words)
         self.click("ledger")
         self.shows("Cluster volume", "shop_db", "Snapshots")
+        self.open("routes")
+        self.type_time("0.001s ago")
+        self.has("tr", "shop.example.com", "unknown", "shop_web")
 
     def test_a_definition_has_names_and_units(self):
         self.open("service/shop_web?tab=definition")
