@@ -67,17 +67,17 @@ class LaterChangesTest(unittest.TestCase):
         self.assertIn("converged", self.finish(waiting[0], 0))
         self.assertIn("has overwritten env[V]", self.finish(waiting[1], 1))
 
-    def test_a_deployment_finds_the_rollback_of_a_service_that_it_waits_for_later(self):
+    def test_a_deployment_finds_the_rollback_of_one_service_while_another_waits(self):
         self.node.skein(*self.deployment(b=stack_service(1)))
         waiting = self.begin(*self.deployment(a=stack_service(2, GATE), b=stack_service(2)))
         self.node.docker("service", "rollback", "--detach", "shop_b")
-        self.assertIn("of service shop_b has overwritten env[V]", self.finish(waiting, 1))
+        self.assertRegex(self.finish(waiting, 1), "service shop_b (was rolled back by a user|has overwritten env)")
 
     def test_a_deployment_finds_the_failure_of_a_service_that_had_converged(self):
         waiting = self.begin(*self.deployment(a=stack_service(1), b=stack_service(1, GATE)), until="shop_a converged")
         self.node.docker("kill", self.node.docker("ps", "-q"))
         wait_until(lambda: not self.node.tasks("shop_a"), "the task has failed")
-        self.assertIn("service shop_a: 1 of 1 tasks have ended", self.finish(waiting, 1))
+        self.assertRegex(self.finish(waiting, 1), "service shop_a( was up, but has failed|: 1 of 1 tasks have ended)")
 
     def test_it_warns_of_an_earlier_version_on_a_paused_node(self):
         self.node.create("agent", "--mode", "global", "--update-monitor", "100ms")

@@ -93,7 +93,7 @@ class RevertTest(unittest.TestCase):
         self.assertFalse(os.path.exists("/proc/%d" % old_task["Status"]["ContainerStatus"]["PID"]))
         asked.wait_running("shop_web", 2)
         self.assertEqual(self.version(asked), "Version: 1", "the image that ran, although its name has moved")
-        self.assertIn("revert", "-d", asked.skein("why", "shop_db.1").splitlines()[0])
+        self.assertIn("revert", asked.skein("why", "shop_db.1").splitlines()[0])
 
         self.assertIn("Nothing to change.", third.skein("revert", "-d", "--stack", "shop", "--to",
                                                         str(done["to"]["index"])))

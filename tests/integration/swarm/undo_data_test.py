@@ -81,7 +81,7 @@ class UndoDataTest(unittest.TestCase):
         self.end_stopping_task()
         wait_until(lambda: "is paused" in node.docker("service", "ps", "--no-trunc", "slow_db"), "its task waits")
         self.assertIn("the volume is paused", node.skein("volume", "ls"))
-        said = node.skein(*shlex.split(client.stderr.split(advice + ": skein ")[1].splitlines()[0]), "--yes")
+        said = node.skein(*shlex.split(client.stderr.split(advice + ": skein ")[1].splitlines()[0]), "--yes", "-d")
         node.docker(*said.split("until: docker ")[1].splitlines()[0].split())
         node.get("/services/unrelated")
         self.undo_words = shlex.split(said.split("To undo this: skein ")[1].splitlines()[0])

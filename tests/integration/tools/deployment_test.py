@@ -38,9 +38,14 @@ class DeploymentTest(unittest.TestCase):
 
     def test_a_service_that_never_comes_up_fails_it_and_one_that_needs_another_does_not(self):
         restarts = "deploy: {restart_policy: {delay: 300ms}}"
-        said = self.deploy("services: {db: {%s, command: sh -c 'exit 3', %s}, web: {%s, command: sleep 999, "
-                           "depends_on: {db: {condition: service_healthy}}, restart: 'no'}}" % (
-                               COMMON + ", healthcheck: {test: 'false'}", restarts, COMMON), status=1)
+        self.node.docker("volume", "create", "--driver", "skein", "--opt", "copies=1", "--opt", "size=256M", "data")
+        self.node.docker("volume", "update", "--availability", "pause", "data")
+        said = self.deploy("volumes: {data: {external: true}}\n"
+                           "services: {db: {%s, command: sh -c 'exit 3', %s}, web: {%s, command: sleep 999, "
+                           "depends_on: {db: {condition: service_healthy}}, restart: 'no'}, "
+                           "files: {%s, volumes: ['data:/data']}}" % (
+                               COMMON + ", healthcheck: {test: 'false'}", restarts, COMMON, COMMON), status=1)
+        self.assertRegex(said, "service shop_files does not come up: .*volume data is paused")
         self.assertRegex(said, r"service shop_db does not come up: .*non-zero exit \(3\)")
         self.assertRegex(said, "service shop_web does not come up: .*waits for service db")
         self.assertEqual(self.node.get("/services/shop_web")["Spec"]["TaskTemplate"]["RestartPolicy"]["Condition"],

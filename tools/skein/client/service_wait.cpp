@@ -55,6 +55,10 @@ class ServiceWait {
       trouble_ = std::move(now);
     }
     stall_ = stalls_.look(*seen, session_.console.now());
+    if (stall_.may_await_move && is_any_volume_moving()) {
+      stall_ = {};
+      stalls_ = {};  // the patience begins again
+    }
   }
 
   void give_up() { code_ = session_.complain("service " + awaited_.shown + " does not come up: " + stall_.why); }
@@ -79,6 +83,13 @@ class ServiceWait {
     code_ = is_quiet_ ? session_.complain(why) : kFailed;
     if (const std::string cause = newest_failure(seen, awaited_.index); !why.contains(cause))
       session_.console.err << "  " << cause << '\n';
+  }
+
+  bool is_any_volume_moving() const {
+    control::Question question;
+    question.set_kind(control::VOLUMES);
+    const auto answer = session_.client->ask(question);
+    return answer && std::ranges::any_of(answer->volumes(), &ClusterVolume::has_move);
   }
 
   void succeed(const Seen& seen) {

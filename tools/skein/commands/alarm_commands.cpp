@@ -202,7 +202,7 @@ void add_new_receiver(CLI::App& alarm, Session& session) {
 }
 
 template <class Act>
-CLI::Option* add_with_names(CLI::App* command, Session& session, const char* help, Act act) {
+CLI::Option* add_with_names(CLI::App* command, Session& session, const char* help, const Act& act) {
   const auto names = std::make_shared<std::vector<std::string>>();
   command->callback([=, &session] { session.action = [=, &session] { return act(session, *names); }; });
   return command->add_option("names", *names, help)->check(check_not_empty);
