@@ -57,11 +57,11 @@ class ChangesTest(unittest.TestCase):
         node.skein(*self.command("fixed", services, **parts))
         self.assertEqual(node.stderr, "")
 
-        parts["networks"]["back"].update(internal=True, driver_opts={"encrypted": ""})
+        parts["networks"]["back"].update(attachable=True)
         parts["volumes"]["data"]["driver_opts"] = {"type": "none", "o": "bind", "device": node.home}
         services["db"].update(tmpfs=["/tmp"], networks={"back": {"ipv4_address": "10.66.0.7"}})
         node.skein(*self.command("fixed", services, "--plan", **parts), status=2)
-        for text in ("network fixed_back differs from the file in driver_opts.encrypted, internal,",
+        for text in ("network fixed_back differs from the file in attachable,",
                      "volume fixed_data gets its new driver or options only", "options: ipv4_address, tmpfs"):
             self.assertIn(text, node.stderr)
         said = node.docker(*self.command("fixed", services, "--detach", **parts))
