@@ -60,7 +60,7 @@ VolumeUses volume_uses(const std::vector<ServicePtr>& services, const std::vecto
           mount.source(), mount.volume_driver().empty() ? "local" : mount.volume_driver(), each->id(), {}, {}};
       for (const VolumeHome* home : homes[each->spec().name()]) {
         if (!service::names_in_any_slot(mount.source(), home->service(), home->volume())) continue;
-        if (!home->node_id().empty()) use.homes.insert(home->hostname());
+        if (!home->hostname().empty()) use.homes.insert(home->hostname());
         if (!home->left_on().empty()) use.left_on.insert(home->left_on());
       }
       uses.of_node_volumes.push_back(std::move(use));
