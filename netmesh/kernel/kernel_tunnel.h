@@ -1,8 +1,7 @@
-// KernelTunnel: the TunnelPort of a real node. It has a thread from the first tunnel on, in the network namespace of
-// its caller, and a socket for probes on each device. What it has made stays when it ends.
+// KernelTunnel: the TunnelPort of a real node. From the first tunnel on it has two threads, in the network namespace of
+// its caller: one configures the devices, and one carries the probes. What it has made stays when it ends.
 #pragma once
 #include <chrono>
-#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -10,6 +9,7 @@
 
 #include "actors/ports/tunnel_port.h"
 #include "netmesh/base/event_loop.h"
+#include "netmesh/kernel/probe_sockets.h"
 #include "netmesh/kernel/tunnel_devices.h"
 
 namespace skein {
@@ -24,22 +24,16 @@ class KernelTunnel final : public TunnelPort {
   void send(std::vector<TunnelDatagram> datagrams) override;
 
  private:
-  struct Socket {
-    int fd = -1;
-    int link = 0;
-  };
   void apply(bool sweeps);
-  void sweep_in(std::chrono::milliseconds pause);                                     // unless one is due earlier
-  std::string open_sockets(TunnelNumber own, const std::map<TunnelWay, int>& links);  // an error; empty: none
-  void receive(TunnelWay way, int fd);
+  void sweep_in(std::chrono::milliseconds pause);  // unless one is due earlier
 
   const std::string key_path_;
   const mesh::RunProgram run_;
   Listener listener_;
+  std::optional<mesh::ProbeSockets> probes_;
   // Of the loop's thread.
-  std::shared_ptr<const WantedTunnel> wanted_, applied_;
+  std::shared_ptr<const WantedTunnel> wanted_, applied_;  // the former is null at the end
   std::optional<mesh::TunnelDevices> devices_;
-  std::map<TunnelWay, Socket> sockets_;
   std::optional<mesh::EventLoop::Timer> sweep_;
   std::unique_ptr<mesh::EventLoop> thread_;
   mesh::EventLoop* loop_ = nullptr;  // the same, also while it ends

@@ -21,7 +21,8 @@ MODULES = ("kernel/drivers/virtio", "kernel/drivers/block", "kernel/fs/fuse", "k
            "modules.builtin", "modules.builtin.modinfo")
 
 # The root is switched, because pivot_root(2), which containers need, refuses the initial file system.
-PRELUDE = """for module in virtio_pci virtio_blk virtiofs overlay; do modprobe $module; done
+# Without udev, /dev/loop-control exists only when its module is loaded.
+PRELUDE = """for module in virtio_pci virtio_blk virtiofs overlay loop; do modprobe $module; done
 mkdir /host /disk /new
 mount -t virtiofs -o ro host /host; mount -t ext4 /dev/vda /disk
 mkdir /disk/upper /disk/work /disk/scratch

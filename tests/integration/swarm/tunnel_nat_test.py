@@ -62,7 +62,8 @@ class DatabaseTest(NatLab):
         return self.manager.get("/v1.44/volumes/db").get("Status", {})
 
     def volumes(self):
-        return self.manager.skein("volume", "ls", status=None) + "\n" + self.shown()
+        return "\n".join([self.manager.skein("volume", "ls", status=None),
+                          self.manager.docker("service", "ps", "--no-trunc", "db"), self.shown()])
 
     def test_it_is_drained_to_a_node_behind_nat_and_fails_over(self):
         self.begin()
