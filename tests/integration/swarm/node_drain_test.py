@@ -29,6 +29,8 @@ class NodeDrainTest(unittest.TestCase):
             node = left.pop(owner() if owner() in left else min(left))
             self.assertIn(node.name + " is safe to switch off", self.manager.skein("node", "drain", node.name))
             self.assertEqual(node.docker("ps", "-q"), "")
+            if owner() != owners[-1]:
+                self.assertIn("because root drained " + node.name, self.manager.skein("why", "volume", "rows"))
             self.assertEqual(len(self.manager.tasks("db")), 1)
             self.manager.docker("node", "update", "--availability", "active", node.name)
             owners.append(owner())
@@ -40,9 +42,12 @@ class NodeDrainTest(unittest.TestCase):
         self.manager.wait_running("pinned", 1)
         self.lab.cut(third)
         wait_until(lambda: self.manager.nodes()[third.name][2] == "Unreachable", self.manager.nodes)
-        said = self.manager.skein("node", "drain", second.name, status=1)
-        self.assertIn("service pinned runs too few tasks: no suitable node", said)
+        self.manager.skein("node", "drain", second.name, status=1)
         self.assertIn("not safe to switch off: only 1 of 3 managers would be left", self.manager.stderr)
+        self.assertEqual(self.manager.nodes()[second.name][1], "Active")
+        self.manager.docker("node", "demote", third.name)
+        self.manager.skein("node", "drain", second.name, status=1)
+        self.assertIn("service pinned runs too few tasks: no suitable node", self.manager.stderr)
         self.assertIn("node.hostname==" + second.name, self.manager.skein("why", "pinned") + self.manager.stderr)
 
 

@@ -9,9 +9,11 @@
 #include <memory>
 #include <optional>
 #include <ostream>
+#include <ranges>
 #include <set>
 #include <utility>
 
+#include "events/base/text.h"
 #include "events/domain/maintenance.h"
 #include "events/domain/reasons.h"
 #include "events/domain/task_state.h"
@@ -25,6 +27,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kDrainLook{300};
 constexpr std::int64_t kDrainPatience_ns = 30 * kSecondNs, kDrainSilence_ns = 3600 * kSecondNs;
+constexpr int kObstaclesNamed = 8;
 
 struct DrainObstacle {
   std::string text;
@@ -37,6 +40,10 @@ class NodeDrain {
   NodeDrain(Session& session, Node node) : session_{session}, node_{std::move(node)} {}
 
   int run() {
+    const auto nodes = all_of(access_of(session_), control::NODES);
+    if (!nodes) return session_.fail(nodes.refusal());
+    if (const std::string lack = lack_of_managers(*nodes); !lack.empty())
+      return session_.complain(fmt::format("{} is not safe to switch off: {}. Nothing was changed", name(), lack));
     if (const Result<void> begun = begin(); !begun) return session_.fail(begun.refusal());
     const InterruptNoted interrupt;
     std::set<std::string> told;
@@ -47,13 +54,15 @@ class NodeDrain {
       for (const DrainObstacle& one : *left)
         if (told.insert(one.text).second) session_.console.out << "waiting: " << one.text << std::endl;
       if (std::ranges::any_of(*left, &DrainObstacle::ends_by_itself)) got_on = session_.console.now();
-      if (session_.console.now().ns - got_on.ns > kDrainPatience_ns) return give_up(left->front().text);
+      if (session_.console.now().ns - got_on.ns > kDrainPatience_ns)
+        return give_up(join_text(*left | std::views::take(kObstaclesNamed), "; ", &DrainObstacle::text));
     }
     return give_up("the wait was interrupted");
   }
 
  private:
   const std::string& name() const { return node_.description().hostname(); }
+  bool is_down() const { return node_.status().state() == NodeStatus::DOWN; }
   std::string way_back() const { return "skein node update --availability active " + name(); }
 
   Result<control::Answer> tasks(const std::vector<std::string>& of_services) const {
@@ -94,7 +103,9 @@ class NodeDrain {
     for (const ClusterVolume& volume : volumes->volumes()) {
       any_moves |= volume.has_move();
       if (volume.owner() == node_.id())
-        all.push_back({"volume " + volume.spec().name() + " is still on " + name(), volume.has_move()});
+        all.push_back(
+            {"volume " + volume.spec().name() + " is still on " + name() + (is_down() ? ", which is down" : ""),
+             volume.has_move() && !is_down()});
     }
     for (const VolumeStatus& status : live->volumes().volumes()) {
       const auto is_filling = [&](const VolumeCopyStatus& copy) {
@@ -111,7 +122,7 @@ class NodeDrain {
     const auto own = tasks({});
     if (!own) return own.refusal();
     for (const Task& task : own->tasks())
-      if (task.status().state() <= TASK_RUNNING && node_.status().state() != NodeStatus::DOWN)
+      if (task.status().state() <= TASK_RUNNING && !is_down())
         all.push_back({task_label(*own, task) + " still runs on " + name(), volume_moves || !is_live(task)});
     return {};
   }
@@ -140,6 +151,15 @@ class NodeDrain {
   }
 
   // Of one or two managers, none can be spared.
+  std::string lack_of_managers(const control::Answer& nodes) {
+    managers_ = std::ranges::count(nodes.nodes(), MANAGER, &Node::role);
+    const auto others = std::ranges::count_if(nodes.nodes(), [&](const Node& other) {
+      return other.role() == MANAGER && other.id() != node_.id() && other.manager().reachable();
+    });
+    if (node_.role() != MANAGER || managers_ <= 2 || others > managers_ / 2) return {};
+    return fmt::format("only {} of {} managers would be left, which is no majority", others, managers_);
+  }
+
   Result<void> add_managers(DrainObstacles& all) {
     const auto nodes = all_of(access_of(session_), control::NODES);
     if (!nodes) return nodes.refusal();
@@ -147,13 +167,7 @@ class NodeDrain {
     if (own == nodes->nodes().end() || own->spec().availability() != NodeSpec::DRAIN)
       return Refusal{Errc::conflict, "somebody has ended the drain of " + name()};
     node_ = *own;
-    managers_ = std::ranges::count(nodes->nodes(), MANAGER, &Node::role);
-    const auto others = std::ranges::count_if(nodes->nodes(), [&](const Node& other) {
-      return other.role() == MANAGER && other.id() != node_.id() && other.manager().reachable();
-    });
-    if (node_.role() == MANAGER && managers_ > 2 && others <= managers_ / 2)
-      all.push_back(
-          {fmt::format("only {} of {} managers would be left, which is no majority", others, managers_), false});
+    if (std::string lack = lack_of_managers(*nodes); !lack.empty()) all.push_back({std::move(lack), false});
     return {};
   }
 
