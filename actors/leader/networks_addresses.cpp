@@ -75,10 +75,11 @@ void assign(Self self, const AssignOnNetworks& request) {
   const std::string& id = request.task->id();
   const Result<Addresses> given = state.book.give(id, plan::overlays_of(state.book, attached), true);
   if (!given) {
-    ask_task(
-        self, *request.task,
-        [why = given.refusal().text](const Task& task, const DecideContext&) { return task::hold_back(task, {why}); },
-        own_origin("scheduler", state.args.node_id, plan::next_step(request.task->revision())), {});
+    ask_task(self, *request.task,
+             [why = given.refusal().text](const Task& task, const DecideContext&) {
+               return task::hold_back(task, {why, TaskStatus::LACKS_ADDRESS});
+             },
+             own_origin("scheduler", state.args.node_id, plan::next_step(request.task->revision())), {});
     state.refused = request.source;
     return self->send(request.source, NoAddress{id});
   }

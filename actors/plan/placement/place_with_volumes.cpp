@@ -143,11 +143,13 @@ class VolumePlacement {
     std::string reason = fmt::format("volume {} is on {}, {}", home.volume(), home.hostname(), obstacle.why);
     const std::string& service = waiting_.spec->spec().name();
     const std::string whose = home.service() == service ? "" : "--service " + service + " ";
-    if (obstacle.kind != Obstacle::Kind::passing)
+    const bool passes = obstacle.kind == Obstacle::Kind::passing;
+    if (!passes)
       reason += placer_.fits_anywhere(*waiting_.spec)
                     ? "; to start without this data: skein volume release " + whose + home.volume()
                     : "; no other node can take the task";
-    out_.held_back.push_back({waiting_.task->id(), std::move(reason)});
+    out_.held_back.push_back(
+        {waiting_.task->id(), std::move(reason), passes ? TaskStatus::VOLUME_UNDER_WAY : TaskStatus::VOLUME_BLOCKED});
     return true;
   }
 

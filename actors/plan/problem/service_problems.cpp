@@ -257,7 +257,8 @@ class ServiceCheck {
     const std::int64_t since_ns = task.created_at_ns();
     if (task.status().state() <= TASK_PENDING && !error.empty() && !waited_for_service(task)) {
       const NodePtr lost = slot_runs ? nullptr : lost_node_of_predecessor(slot, task);
-      const bool is_due = reasons::of(task.status()) == TaskStatus::NO_SUITABLE_NODE
+      const TaskStatus::Reason reason = reasons::of(task.status());
+      const bool is_due = reason == TaskStatus::NO_SUITABLE_NODE || reason == TaskStatus::VOLUME_BLOCKED
                               ? lost || is_over(since_ns + kPlacingGrace_ns)
                               : is_over(since_ns + kWaitingGrace_ns);
       if (lost) down_node_id_ = lost->id();

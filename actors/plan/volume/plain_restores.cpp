@@ -259,14 +259,17 @@ VolumeDecision continue_plain_restores(VolumeFacts& facts, BackupPlan& backups, 
   return out;
 }
 
-std::string why_being_restored(const VolumeFacts& facts, const std::string& volume, const std::string& service) {
+TaskError why_being_restored(const VolumeFacts& facts, const std::string& volume, const std::string& service) {
   const PlainRestore* restore = plain_backups::restore_of(*facts.storage, volume, service);
   if (restore == nullptr) return {};
-  if (!restore->node_id().empty()) return fmt::format("volume {} is being restored on {}", volume, restore->hostname());
+  if (!restore->node_id().empty())
+    return {fmt::format("volume {} is being restored on {}", volume, restore->hostname()),
+            TaskStatus::VOLUME_UNDER_WAY};
   const std::string& failure = facts.remembered(volume).failure;
-  return fmt::format("volume {} is only in backup {:.8}, {}; to start without this data: skein volume release {}",
-                     volume, restore->backup(),
-                     failure.empty() ? "and no node suits it yet" : "which will be tried again: " + failure, volume);
+  return {fmt::format("volume {} is only in backup {:.8}, {}; to start without this data: skein volume release {}",
+                      volume, restore->backup(),
+                      failure.empty() ? "and no node suits it yet" : "which will be tried again: " + failure, volume),
+          TaskStatus::VOLUME_BLOCKED};
 }
 
 }  // namespace skein::plan

@@ -6,6 +6,7 @@
 
 #include "actors/plan/volume/backup_planner.h"
 #include "actors/plan/volume/planner_facts.h"
+#include "events/domain/reasons.h"
 
 namespace skein::plan {
 
@@ -16,6 +17,6 @@ Result<std::vector<Event>> decide_plain_restore(const VolumeFacts& facts, const 
 // The next steps of all restores. Adds the orders FETCH to `backups`, which says whether the repository is open.
 VolumeDecision continue_plain_restores(VolumeFacts& facts, BackupPlan& backups, std::int64_t now_ns);
 // Why a task of `service` cannot mount the volume yet; empty: no restore is in its way.
-std::string why_being_restored(const VolumeFacts& facts, const std::string& volume, const std::string& service);
+TaskError why_being_restored(const VolumeFacts& facts, const std::string& volume, const std::string& service);
 
 }  // namespace skein::plan

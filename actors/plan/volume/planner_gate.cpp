@@ -15,12 +15,17 @@ namespace {
 // A snapshot that is taken later than this after a spec was set does not show the data from before that spec.
 constexpr std::int64_t kSpecIsNewFor_ns = 60 * kSecondNs;
 
-std::string why_being_moved(const VolumeFacts& facts, const std::string& name, const VolumeMove* move) {
+TaskError under_way(std::string text) { return {std::move(text), TaskStatus::VOLUME_UNDER_WAY}; }
+TaskError blocked(std::string text) { return {std::move(text), TaskStatus::VOLUME_BLOCKED}; }
+
+TaskError why_being_moved(const VolumeFacts& facts, const std::string& name, const VolumeMove* move) {
   if (move != nullptr)
-    return fmt::format("volume {} is being moved from {} to {}", name, move->from_hostname(), move->to_hostname());
+    return under_way(
+        fmt::format("volume {} is being moved from {} to {}", name, move->from_hostname(), move->to_hostname()));
   const std::string& failure = facts.remembered(name).failure;
-  return failure.empty() ? fmt::format("volume {} is about to be moved", name)
-                         : fmt::format("volume {} could not be moved, and will be tried again: {}", name, failure);
+  return failure.empty()
+             ? under_way(fmt::format("volume {} is about to be moved", name))
+             : blocked(fmt::format("volume {} could not be moved, and will be tried again: {}", name, failure));
 }
 
 class VolumeGate {
@@ -47,11 +52,12 @@ class VolumeGate {
     return reasons::of(task_.status()) == TaskStatus::VOLUME_SNAPSHOT ||
            (!own_.empty() && (task_.status().error().empty() || own_.front()->epoch() == 1));
   }
-  void wait(std::string reason, TaskStatus::Reason code = TaskStatus::NO_REASON) {
-    if (!out_.reason.empty()) return;
-    out_.reason = std::move(reason);
-    out_.code = code;
+  void wait(TaskError why) {
+    if (!out_.reason.empty() || why.text.empty()) return;
+    out_.reason = std::move(why.text);
+    out_.code = why.reason;
   }
+  void block(std::string why) { wait(blocked(std::move(why))); }
   VolumeDemand& demand(const std::string& name) {
     return facts_.demands.try_emplace(name, VolumeDemand{waiting_, {}}).first->second;
   }
@@ -67,14 +73,14 @@ class VolumeGate {
     for (const volume::Mounted& each : mounted_) {
       const ClusterVolume* volume = facts_.volume(each.name);
       if (volume != nullptr && each.mount->volume_driver() == "local") {
-        wait(fmt::format("volume {} has the driver skein, but the service asks for the driver local", each.name));
+        block(fmt::format("volume {} has the driver skein, but the service asks for the driver local", each.name));
       } else if (volume != nullptr) {
         own_.push_back(volume);
       } else if (each.mount->type() == Mount::CLUSTER) {
-        wait(fmt::format("there is no volume {0}; to create it: docker volume create --driver skein {0}", each.name));
+        block(fmt::format("there is no volume {0}; to create it: docker volume create --driver skein {0}", each.name));
       } else if (volume::names_driver(*each.mount) && facts_.volumes.size() >= volume::kVolumesMax) {
-        wait(fmt::format("volume {} cannot be created: a cluster has at most {} volumes of the driver skein", each.name,
-                         volume::kVolumesMax));
+        block(fmt::format("volume {} cannot be created: a cluster has at most {} volumes of the driver skein",
+                          each.name, volume::kVolumesMax));
       } else if (volume::names_driver(*each.mount)) {
         create(each.name);
       }
@@ -87,14 +93,14 @@ class VolumeGate {
       for (const std::string& node_id : nodes)
         if (const VolumeReport& report = facts_.nodes.at(node_id).volumes.at(id);
             report.name() == name && (report.live_epoch() != 0 || !report.known()))
-          return wait(
+          return block(
               fmt::format("volume {0} has data on {1} that the log does not know, as after a restore of the "
                           "cluster; to start without this data: docker volume create --driver skein {0}",
                           name, facts_.hostname(node_id)));
     demand(name);
     const std::string& failure = facts_.remembered(name).failure;
-    wait(failure.empty() ? fmt::format("volume {} is being created", name)
-                         : fmt::format("volume {} cannot be created: {}", name, failure));
+    wait(failure.empty() ? under_way(fmt::format("volume {} is being created", name))
+                         : blocked(fmt::format("volume {} cannot be created: {}", name, failure)));
   }
 
   void check_stack() {
@@ -107,11 +113,11 @@ class VolumeGate {
     const std::uint64_t version = service == facts_.services.end() ? 0 : service->second.service->spec_version();
     for (const std::string& name : names) {
       const ClusterVolume& volume = *facts_.volume(name);
-      if (facts_.restoring_since(volume) != 0) wait(fmt::format("volume {} is being restored", name));
+      if (facts_.restoring_since(volume) != 0) wait(under_way(fmt::format("volume {} is being restored", name)));
       if (task_.spec_version() >= version || version > volume.restored_index()) continue;
       out_.is_outdated = true;  // its spec belongs to the data from before the restore
       out_.cause = {Cause::VOLUME_STOPS, {}, volume.restored_index()};
-      wait(fmt::format("volume {} was restored", name));
+      wait(under_way(fmt::format("volume {} was restored", name)));
     }
     if (!out_.reason.empty()) return;
     for (const std::string& name : names) check_snapshot(*facts_.volume(name));
@@ -153,7 +159,7 @@ class VolumeGate {
     if (!can_take && keeps && is_own) return;  // it waits for the volume
     std::uint64_t& passed = facts_.memory[name].passed_version;
     if (!can_take) return void(passed = std::max(passed, task_.spec_version()));
-    wait(fmt::format("a snapshot of volume {} is being taken", name), TaskStatus::VOLUME_SNAPSHOT);
+    wait({fmt::format("a snapshot of volume {} is being taken", name), TaskStatus::VOLUME_SNAPSHOT});
     if (!is_newer) return;
     const bool is_first = passed <= volume.covered_index() && is_spec_unused(volume);
     const std::uint64_t state_index =
@@ -203,21 +209,21 @@ class VolumeGate {
     if (node != nullptr && facts_.is_ready(node_id) && facts_.draining.contains(node_id)) obstacle.clear();
     if (node_id.empty()) return wait_for_node(name);
     if (!obstacle.empty())
-      return wait(fmt::format("volume {} has to begin on {}, which {}", name, facts_.hostname(node_id), obstacle));
+      return block(fmt::format("volume {} has to begin on {}, which {}", name, facts_.hostname(node_id), obstacle));
     if (demand(name).node.empty()) demand(name).node = node_id;
     if (out_.node.empty()) out_.node = demand(name).node;
-    wait(fmt::format("volume {} is being created", name));
+    wait(under_way(fmt::format("volume {} is being created", name)));
   }
 
   void wait_for_node(const std::string& name) {
-    if (!facts_.unheard.empty()) return wait(fmt::format("volume {} is being created", name));
+    if (!facts_.unheard.empty()) return wait(under_way(fmt::format("volume {} is being created", name)));
     std::map<std::string, std::size_t> obstacles;
     for (const auto& [id, node] : facts_.nodes) ++obstacles[obstacle_for_volume(facts_, name, false, id)];
     std::string text = "no suitable node for volume " + name;
     for (const auto& [obstacle, count] : obstacles)
       text += fmt::format("; {} {} {}", count, count == 1 ? "node" : "nodes each",
                           obstacle.empty() ? "has no room for the task" : obstacle);
-    wait(std::move(text), TaskStatus::NO_SUITABLE_NODE);
+    wait({std::move(text), TaskStatus::NO_SUITABLE_NODE});
   }
 
   void choose_node() {
@@ -231,7 +237,7 @@ class VolumeGate {
         continue;
       }
       if (out_.node.empty()) out_.node = volume->owner();
-      if (const TaskError why = why_unusable(facts_, *volume, now_ns_); !why.text.empty()) wait(why.text, why.reason);
+      wait(why_unusable(facts_, *volume, now_ns_));
       note_cause(name);
       if (volume->owner() == out_.node || !out_.reason.empty()) continue;
       demand(name).node = out_.node;
@@ -244,11 +250,11 @@ class VolumeGate {
     const ClusterVolume& volume = *own_.front();
     const std::string& name = volume.spec().name();
     const std::string where = fmt::format("volume {} is on {}", name, volume.owner_hostname());
-    if (!task_.node_id().empty() && task_.node_id() != out_.node) return wait(where);
+    if (!task_.node_id().empty() && task_.node_id() != out_.node) return block(where);
     for (const VolumeHome& home : plain_homes_)
       if (home.node_id() != out_.node && (facts_.plain.waits() || !facts_.is_lost(home.node_id())))
-        return wait(fmt::format("{0}, but volume {1} is on {2}; to bring them together: skein volume move {1} {3}",
-                                where, home.volume(), home.hostname(), volume.owner_hostname()));
+        return block(fmt::format("{0}, but volume {1} is on {2}; to bring them together: skein volume move {1} {3}",
+                                 where, home.volume(), home.hostname(), volume.owner_hostname()));
     const std::optional<Filter> failure = facts_.placer.first_failure(*waiting_.spec, out_.node);
     const bool must_leave =
         facts_.draining.contains(out_.node) || failure == Filter::constraint || failure == Filter::platform;
@@ -256,10 +262,10 @@ class VolumeGate {
       return wait(why_being_moved(facts_, name, volume.has_move() ? &volume.move() : nullptr));
     const bool stops_first = task_.desired() >= TASK_RUNNING && service::owns_volumes(waiting_.spec->spec());
     if ((failure || stops_first) && !must_leave && has_earlier_writer())
-      return wait(where + ", where the previous task has to stop first");
-    if (must_leave) return wait(where + ", which cannot take the task, and no other node can");
+      return wait(under_way(where + ", where the previous task has to stop first"));
+    if (must_leave) return block(where + ", which cannot take the task, and no other node can");
     if (failure)
-      wait(fmt::format("{}, which cannot take the task ({}); see skein volume move", where, reason_of(*failure)));
+      block(fmt::format("{}, which cannot take the task ({}); see skein volume move", where, reason_of(*failure)));
   }
 
   bool has_earlier_writer() const {
@@ -287,43 +293,46 @@ class VolumeGate {
 TaskError why_unusable(const VolumeFacts& facts, const ClusterVolume& volume, std::int64_t now_ns) {
   const std::string& name = volume.spec().name();
   const std::string where = fmt::format("volume {} is on {}", name, volume.owner_hostname());
-  if (volume.removing()) return {fmt::format("volume {} is being removed", name)};
-  if (volume.spec().availability() != VolumeSpec::ACTIVE) return {fmt::format("volume {} is paused or drained", name)};
+  if (volume.removing()) return blocked(fmt::format("volume {} is being removed", name));
+  if (volume.spec().availability() != VolumeSpec::ACTIVE)
+    return blocked(fmt::format("volume {} is paused or drained", name));
   if (const std::string later = facts.later_owner(volume); !later.empty())
-    return {
+    return blocked(
         fmt::format("volume {0} has newer data on {1} than the log knows, as after a restore of the cluster; to go "
                     "on with that data: skein volume failover {0}",
-                    name, facts.hostname(later))};
+                    name, facts.hostname(later)));
   if (volume.owner().empty()) return {};
   if (facts.is_lost(volume.owner())) {
     const Result<std::string> successor = successor_of(facts, volume, now_ns);
-    return {fmt::format("{}, which is down; {}", where, successor ? "a copy takes over" : successor.refusal().text)};
+    return successor ? under_way(where + ", which is down; a copy takes over")
+                     : blocked(where + ", which is down; " + successor.refusal().text);
   }
-  if (!facts.is_ready(volume.owner())) return {where + ", which does not answer"};
-  if (!facts.keeps_volumes(volume.owner())) return {where + ", which does not manage volumes"};
-  if (volume.move().has_restores()) return {fmt::format("volume {} is being restored", name)};
-  if (volume.move().phase() == VolumeMove::STOPPING) return {why_being_moved(facts, name, &volume.move())};
+  if (!facts.is_ready(volume.owner())) return blocked(where + ", which does not answer");
+  if (!facts.keeps_volumes(volume.owner())) return blocked(where + ", which does not manage volumes");
+  if (volume.move().has_restores()) return under_way(fmt::format("volume {} is being restored", name));
+  if (volume.move().phase() == VolumeMove::STOPPING) return why_being_moved(facts, name, &volume.move());
   const VolumeReport* report = facts.report(volume.owner(), volume);
   if (report != nullptr && report->epoch() == volume.epoch() && report->mountable() && !volume.has_opening()) return {};
   if (report != nullptr && report->epoch() > volume.epoch())
-    return {
+    return blocked(
         fmt::format("volume {0} has had a later owner than the log knows, as after a restore of the cluster; wait "
                     "for that node, or go on with a copy: skein volume failover {0}",
-                    name)};
+                    name));
   if (has_lost_data(volume, report))
-    return {fmt::format(
+    return blocked(fmt::format(
         "{}, which has lost its data; mount its disk and restart skeind there, or see skein volume failover and skein "
         "volume restore",
-        where)};
-  if (report != nullptr && !report->error().empty()) return {where + ", which cannot open it: " + report->error()};
+        where));
+  if (report != nullptr && !report->error().empty())
+    return blocked(where + ", which cannot open it: " + report->error());
   for (const VolumeCopy& copy : volume.copies())
     if (may_have_taken_over(facts, volume, copy))
-      return {
+      return blocked(
           fmt::format("{0}, but {1} may have taken it over since the cluster's backup; wait for that node, or give "
                       "its data up: docker node rm --force {1}",
-                      where, copy.hostname())};
+                      where, copy.hostname()));
   if (!volume.opening().source().backup().empty() && !facts.repository_problem.empty())
-    return {fmt::format("volume {} cannot be restored: {}", name, facts.repository_problem)};
+    return blocked(fmt::format("volume {} cannot be restored: {}", name, facts.repository_problem));
   return {where + ", which is opening it", TaskStatus::VOLUME_OPENING};
 }
 

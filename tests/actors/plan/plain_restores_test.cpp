@@ -100,10 +100,10 @@ class PlainRestoresTest : public testing::Test {
 TEST_F(PlainRestoresTest, AFailureLeavesAVolumeThatHasDataAsItWas) {
   own("rows", "db", "b");
   ASSERT_TRUE(restore("rows"));
-  EXPECT_EQ(why_being_restored(facts_, "rows", "reader"), "volume rows is being restored on b");
+  EXPECT_EQ(why_being_restored(facts_, "rows", "reader").text, "volume rows is being restored on b");
   EXPECT_FALSE(restore("rows"));
   EXPECT_EQ(fetch("no such backup"), 1U);
-  EXPECT_EQ(why_being_restored(facts_, "rows", "db"), "");
+  EXPECT_EQ(why_being_restored(facts_, "rows", "db").text, "");
   EXPECT_EQ(storage_->volumes(0).index(), 0U);
 }
 
@@ -111,12 +111,12 @@ TEST_F(PlainRestoresTest, TheTaskOfALostNodeWaitsUntilAnAttemptSucceeds) {
   own("rows", "db", "lost");
   ASSERT_TRUE(restore("rows"));
   EXPECT_EQ(fetch("no answer"), 1U);
-  EXPECT_THAT(why_being_restored(facts_, "rows", "db"), testing::HasSubstr("will be tried again: no answer"));
+  EXPECT_THAT(why_being_restored(facts_, "rows", "db").text, testing::HasSubstr("will be tried again: no answer"));
   EXPECT_EQ(fetch(), 0U);
   now_ns_ += 10 * kSecondNs;
   EXPECT_EQ(fetch(), 1U);
   EXPECT_EQ(node_of("rows", "db"), "a");
-  EXPECT_EQ(why_being_restored(facts_, "rows", "db"), "");
+  EXPECT_EQ(why_being_restored(facts_, "rows", "db").text, "");
 }
 
 TEST_F(PlainRestoresTest, TheDataOfANodeThatMayReturnIsLeftBehind) {

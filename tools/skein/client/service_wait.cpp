@@ -55,10 +55,6 @@ class ServiceWait {
       trouble_ = std::move(now);
     }
     stall_ = stalls_.look(*seen, session_.console.now());
-    if (stall_.may_await_move && is_any_volume_moving()) {
-      stall_ = {};
-      stalls_ = {};  // the patience begins again
-    }
   }
 
   void give_up() { code_ = session_.complain("service " + awaited_.shown + " does not come up: " + stall_.why); }
@@ -83,13 +79,6 @@ class ServiceWait {
     code_ = is_quiet_ ? session_.complain(why) : kFailed;
     if (const std::string cause = newest_failure(seen, awaited_.index); !why.contains(cause))
       session_.console.err << "  " << cause << '\n';
-  }
-
-  bool is_any_volume_moving() const {
-    control::Question question;
-    question.set_kind(control::VOLUMES);
-    const auto answer = session_.client->ask(question);
-    return answer && std::ranges::any_of(answer->volumes(), &ClusterVolume::has_move);
   }
 
   void succeed(const Seen& seen) {
@@ -190,9 +179,11 @@ int check_requests(Session& session, const std::vector<AwaitedService>& services
   const auto status = session.client->survey(control::SurveyRequest::ROUTES);
   if (!status) return kDone;
   int code = kDone;
+  const auto of_route = [&services](const std::string& key) {
+    return std::ranges::find(services, key.substr(0, key.find('.')), &AwaitedService::id);
+  };
   for (const RouteErrors& errors : status->routes().errors()) {
-    const auto service =
-        std::ranges::find(services, errors.key().substr(0, errors.key().find('.')), &AwaitedService::id);
+    const auto service = of_route(errors.key());
     if (service == services.end()) continue;
     const std::string text = fmt::format("service {} runs, but {} of its last {} requests have failed", service->shown,
                                          errors.failed(), errors.requests());
@@ -201,6 +192,11 @@ int check_requests(Session& session, const std::vector<AwaitedService>& services
     else
       session.console.err << "WARNING: " << text << '\n';
   }
+  for (const SlowRoute& slow : status->routes().slow())
+    if (const auto service = of_route(slow.key()); service != services.end())
+      session.console.err << fmt::format("WARNING: service {} runs, but {} of its last {} requests took over {} ms",
+                                         service->shown, slow.slow(), slow.requests(), slow.limit_ms())
+                          << '\n';
   return code;
 }
 

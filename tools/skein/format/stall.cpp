@@ -32,9 +32,10 @@ bool has_ended_early(const ServiceSpec& spec, const Task& task) {
          (task.running_since_ns() == 0 || task.status().at_ns() - task.running_since_ns() < kEarlyEnd_ns);
 }
 
-// Or for an address. These obstacles have no code.
-bool waits_for_volume(const Task& task) {
-  return reasons::of(task.status()) == TaskStatus::Reason{} && !task.status().error().empty();
+bool needs_help(TaskStatus::Reason reason) {
+  return reason == TaskStatus::NO_SUITABLE_NODE || reason == TaskStatus::DEPENDENCY_MISSING ||
+         reason == TaskStatus::DEPENDENCY_CYCLE || reason == TaskStatus::VOLUME_BLOCKED ||
+         reason == TaskStatus::LACKS_ADDRESS;
 }
 
 std::string failure_words(const Seen& seen, const Task& task) {
@@ -88,16 +89,13 @@ Stall StallWatch::look(const Seen& seen, WallTime now) {
     if (!is_live(task) || task.status().state() != TASK_PENDING || outdated(seen, task)) continue;
     const TaskStatus::Reason reason = reasons::of(task.status());
     if (reason == TaskStatus::DEPENDENCY_NOT_UP) waiting = &task;
-    if (reason == TaskStatus::NO_SUITABLE_NODE || reason == TaskStatus::DEPENDENCY_MISSING ||
-        reason == TaskStatus::DEPENDENCY_CYCLE || waits_for_volume(task))
-      unplaced = &task;
+    if (needs_help(reason)) unplaced = &task;
   }
   const bool has_no_node = seen.service.spec().has_global_job() && seen.counts.desired() + seen.counts.completed() == 0;
   unplaced_since_ = unplaced == nullptr && !has_no_node ? std::nullopt : std::optional{unplaced_since_.value_or(now)};
   if (unplaced_since_ && now.ns - unplaced_since_->ns >= kStallPatience_ns)
     return has_no_node ? Stall{Stall::Kind::stalled, "no available node meets its constraints"}
-                       : Stall{Stall::Kind::stalled, "a task does not start; " + failure_words(seen, *unplaced), 0,
-                               waits_for_volume(*unplaced)};
+                       : Stall{Stall::Kind::stalled, "a task does not start; " + failure_words(seen, *unplaced)};
   return waiting == nullptr ? Stall{} : Stall{Stall::Kind::waits_for_service, failure_words(seen, *waiting)};
 }
 

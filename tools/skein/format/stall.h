@@ -16,7 +16,6 @@ struct Stall {
   Kind kind = Kind::none;
   std::string why = {};
   std::int64_t failed_at_ns = 0;  // of the last task that has failed; 0: none has, and no other service can help
-  bool may_await_move = false;    // a volume that is on its way would explain it
 };
 
 class StallWatch {
