@@ -21,7 +21,7 @@ set(skein_release_tests
     # a leader killed at each step of an order, a renewal under load, Chromium
     acme_orders_test
     # endurance
-    age_test oversized_requests_test silent_machine_test many_nodes_test
+    simulate_healthy age_test oversized_requests_test silent_machine_test many_nodes_test
     # clang-tidy on the files that have not changed, too
     cpp_lint_of_all
     # tests of the simulator itself

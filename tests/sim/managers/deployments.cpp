@@ -100,6 +100,11 @@ void draw_service(Rng& rng, ServiceSpec& spec) {
   draw_policies(rng, spec);
 }
 
+void always_restart(ServiceSpec& spec) {
+  spec.mutable_task()->mutable_restart()->set_condition(RestartPolicy::ANY);
+  spec.mutable_task()->mutable_restart()->set_max_attempts(0);
+}
+
 void add_route(ServiceSpec& spec) {
   if (service::is_job(spec)) return;
   for (const auto& [key, value] : {std::pair{"host", spec.name() + ".test"}, {"port", "80"}}) {

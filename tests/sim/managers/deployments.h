@@ -14,7 +14,8 @@ inline constexpr const char* kJobPrefix = "job";  // of names: their containers 
 
 // REQUIRES spec.name() set.
 void draw_service(Rng& rng, ServiceSpec& spec);
-void add_route(ServiceSpec& spec);  // for the host NAME.test; a job gets none
+void always_restart(ServiceSpec& spec);  // else a drain ends its tasks for good
+void add_route(ServiceSpec& spec);       // for the host NAME.test; a job gets none
 // Another image, scale or policy; what it was may come again.
 void draw_update(Rng& rng, ServiceSpec& spec);
 

@@ -16,7 +16,6 @@ using test::TestHost;
 namespace {
 
 constexpr std::uint64_t kSettles_ms = 120'000;
-constexpr std::uint64_t kProblemLasts_ms = 40'000;
 
 std::string missing_certificate(const View& view) {
   std::set<std::string> certified;
@@ -42,8 +41,7 @@ void WholeSwarm::heal() {
   swarm_.net.set_odds({});
   swarm_.net.mend();
   rest_until("a roll-out did not end", [this] { return rolling(); });
-  if (plan_.seed % 5 == 0)  // the missing image lasts long enough to be logged as a problem
-    rest_until("time stood still", [this, end = now_ms_ + kProblemLasts_ms] { return now_ms_ < end ? "waiting" : ""; });
+  if (plan_.seed % 5 == 0) check_outages([] {});  // the missing image lasts long enough to be logged as a problem
   for (const auto& host : swarm_.hosts()) host->executor.missing_image.clear();
   for (const auto& host : swarm_.hosts()) host->set_clock({});
   rest_until("never settled after the faults ended", [this] { return unsettled(); });
@@ -185,6 +183,7 @@ void WholeSwarm::check_promises() {
       break_down(id + " was carried out twice");
   for (const RecordPtr& record : *records)
     for (const Event& event : record->events()) {
+      if (event.has_problem_began() && is_healthy_) break_down("a problem was logged: " + event.ShortDebugString());
       if (event.has_problem_began()) faults_.struck("problem logged");
       if (event.has_certificate_installed()) faults_.struck("certificate installed");
     }

@@ -30,7 +30,7 @@ Command with_role(const Node& node, NodeRole role) {
 void WholeSwarm::change_membership(TestHost& at) {
   const std::uint64_t what = rng_.below(10);
   if (what < 3 && swarm_.hosts().size() < kMachinesMax) return add_machine(at);
-  if (what < 6 && may_lose_a_manager()) return lose_manager();
+  if (what < 6 && !is_healthy_ && may_lose_a_manager()) return lose_manager();
   change_role(at);
 }
 

@@ -45,6 +45,7 @@ constexpr const char* kFaults[] = {
     "state taken as a snapshot",
     "older records came later",
     "problem logged",
+    "outage named",
     "certificate installed",
 };
 
@@ -54,15 +55,18 @@ constexpr std::uint64_t kRecordsForSnapshot = 50;
 
 FaultTable WholeSwarm::no_faults() { return FaultTable{kFaults}; }
 
-WholeSwarm::WholeSwarm(Plan plan)
-    : plan_{std::move(plan)}, rng_{plan_.seed}, swarm_{{plan_.seed, true, kRecordsForSnapshot}} {
+WholeSwarm::WholeSwarm(Plan plan, bool is_healthy)
+    : plan_{std::move(plan)},
+      is_healthy_{is_healthy},
+      rng_{plan_.seed},
+      swarm_{{plan_.seed, true, kRecordsForSnapshot}} {
   swarm_.found(chance(25) ? 5 : 3);
   if (chance(50)) swarm_.snapshot_every(kRecordsForSnapshot);  // else newcomers get all records
   for (const auto& host : swarm_.hosts()) prepare(*host);
 }
 
 void WholeSwarm::prepare(TestHost& host) {
-  host.executor.missing_image = kMissingImage;
+  if (!is_healthy_) host.executor.missing_image = kMissingImage;
   host.on_state = [this, &host](const View&) {
     if (host.manages()) struck("state taken as a snapshot", host);  // else it has just begun
   };
@@ -71,11 +75,14 @@ void WholeSwarm::prepare(TestHost& host) {
 std::optional<std::string> WholeSwarm::run() {
   for (std::uint64_t i = 0; i < plan_.steps && !broken_; ++i) {
     use();
-    if (chance(35)) trouble();
+    if (!is_healthy_ && chance(35)) trouble();
+    if (is_healthy_ && chance(20)) check_no_problem();
     pass(rng_.below(120));
   }
   if (!broken_) heal();
   if (!broken_) check_promises();
+  if (!broken_ && is_healthy_) check_no_problem();
+  if (!broken_ && !is_healthy_ && plan_.seed % 5 == 1) suffer_outages();
   if (!broken_) return std::nullopt;
   return fmt::format("seed {}, after {:.3f} s: {}", plan_.seed, static_cast<double>(now_ms_) / 1e3, *broken_);
 }
@@ -131,6 +138,7 @@ void WholeSwarm::use() {
     const std::string name = fmt::format("{}{}", chance(25) ? kJobPrefix : "s", ++names_);
     Command create = test::create_service(name);
     draw_service(rng_, *create.mutable_create_service()->mutable_spec());
+    if (is_healthy_) always_restart(*create.mutable_create_service()->mutable_spec());
     if (names_ % 4 == 0) add_route(*create.mutable_create_service()->mutable_spec());
     return ask(*at, std::move(create), name, {});
   }
@@ -162,7 +170,9 @@ void WholeSwarm::change_service(TestHost& at, const Service& service) {
   *update.mutable_spec() = service.spec();
   update.set_rollback(chance(10));
   draw_update(rng_, *update.mutable_spec());
-  if (update.spec().task().container().image() == kMissingImage) struck("update to a missing image", at);
+  if (is_healthy_) always_restart(*update.mutable_spec());
+  if (!is_healthy_ && update.spec().task().container().image() == kMissingImage)
+    struck("update to a missing image", at);
   ask(at, std::move(command), {}, {});
 }
 

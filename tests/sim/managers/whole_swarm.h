@@ -11,8 +11,10 @@
 //   nothing runs on a drained node, and what the view says is what runs
 //   the cluster's time is the true time, nothing in the state is from the future, and no node is reported as wrong
 //   every host of a route has a certificate, and the log has ended every problem of a node
+//   a service of which no container has run for a while is a critical problem (problems.cpp)
 //
 // While it lasts, a read behind a barrier shows everything that was acknowledged before it was asked for.
+// HealthySwarm has the same users and operators, but no faults. It must never have a problem.
 #pragma once
 #include <functional>
 #include <map>
@@ -30,7 +32,7 @@ namespace skein::sim {
 
 class WholeSwarm {
  public:
-  explicit WholeSwarm(Plan plan);  // steps: of users and faults; some 60 ms each
+  explicit WholeSwarm(Plan plan, bool is_healthy = false);  // steps: of users and faults; some 60 ms each
 
   std::optional<std::string> run();
 
@@ -108,7 +110,14 @@ class WholeSwarm {
   std::string unsettled_node(const View& view, test::TestHost& host);
   void check_promises();
 
+  std::vector<Problem> present_problems();
+  void check_no_problem();
+  void suffer_outages();
+  void check_outages(const std::function<void()>& meanwhile);
+  std::set<std::string> serving();
+
   Plan plan_;
+  const bool is_healthy_;
   SeededRng rng_;
   test::TestSwarm swarm_;
   FaultTable faults_ = no_faults();
@@ -128,6 +137,11 @@ class WholeSwarm {
   std::uint64_t digest_ = 0;
   std::uint64_t now_ms_ = 0;
   std::optional<std::string> broken_;
+};
+
+class HealthySwarm : public WholeSwarm {
+ public:
+  explicit HealthySwarm(Plan plan) : WholeSwarm{std::move(plan), true} {}
 };
 
 }  // namespace skein::sim

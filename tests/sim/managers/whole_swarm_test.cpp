@@ -23,6 +23,13 @@ TEST(WholeSwarm, KeepsItsPromisesAndSettlesWhateverStrikes) {
   EXPECT_GT(answered, 500u);
 }
 
+TEST(HealthySwarm, HasNoProblem) {
+  for (std::uint64_t seed = 1; seed <= 20; ++seed) {
+    const auto violated = HealthySwarm{{seed, 60, {}}}.run();
+    EXPECT_FALSE(violated) << *violated << "\nreplay it: tools/sim --healthy --seed " << seed;
+  }
+}
+
 TEST(WholeSwarm, OneSeedAlwaysRunsTheSameWay) {
   WholeSwarm first{{3, 30, {}}};
   WholeSwarm second{{3, 30, {}}};

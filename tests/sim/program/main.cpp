@@ -22,7 +22,7 @@ struct Options {
   std::uint64_t steps = 0;  // 0: as many as are usual
   std::uint64_t minutes = 0;
   std::optional<std::uint64_t> seed;
-  bool managers = false;
+  bool managers = false, healthy = false;
 };
 
 char running[64];  // for who reads a broken CHECK
@@ -68,7 +68,7 @@ int run_many(const Options& options) {
   }
   fmt::print("{} seeds from {} in {:.1f} s: {} answers, {} records, nothing was broken\n{}", seed - options.from,
              options.from, std::chrono::duration<double>(passed()).count(), answered, records, faults.text());
-  const auto silent = faults.silent();
+  const auto silent = options.healthy ? std::vector<std::string>{} : faults.silent();
   for (const std::string& name : silent) fmt::print("never struck: {}\n", name);
   return silent.empty() || seed - options.from < 100 ? 0 : 1;
 }
@@ -91,8 +91,10 @@ int main(int argc, char** argv) {
   app.add_option("--minutes", options.minutes, "go on for so long instead of counting seeds");
   app.add_option("--seed", options.seed, "this one only, and print all that happens");
   app.add_flag("--managers", options.managers, "whole managers, not consensus alone");
+  app.add_flag("--healthy", options.healthy, "whole managers without faults, which must have no problem");
   CLI11_PARSE(app, argc, argv);
   std::signal(SIGABRT, skein::sim::name_the_seed);
+  if (options.healthy) return skein::sim::run<skein::sim::HealthySwarm>(options, 60);
   return options.managers ? skein::sim::run<skein::sim::WholeSwarm>(options, 60)
                           : skein::sim::run<skein::sim::Cluster>(options, 6000);
 }
