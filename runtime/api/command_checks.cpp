@@ -35,7 +35,7 @@ Result<void> check_service_command(const ServiceSpec& spec, const std::string& r
 
 Result<void> check_service_creation(const CreateService& command) {
   if (auto supported = check_supported(command.spec(), {}); !supported) return supported;
-  if (auto valid = check_log_patterns(command.spec().task().log_driver()); !valid) return valid;
+  if (auto valid = check_new_log_options(command.spec().task().log_driver()); !valid) return valid;
   return check_service_command(command.spec(), command.registry_auth());
 }
 
@@ -43,7 +43,7 @@ Result<void> check_service_creation(const CreateService& command) {
 Result<void> check_service_update(const UpdateService& command, Gateway& gateway) {
   if (command.rollback()) return {};
   const auto& driver = command.spec().task().log_driver();
-  Result<void> patterns = check_log_patterns(driver);
+  Result<void> patterns = check_new_log_options(driver);
   if (!patterns || !check_supported(command.spec(), {})) {
     const ServicePtr set = read(gateway, [&](const View& view) { return view.service(command.service_id()); });
     if (auto supported = set ? check_supported(command.spec(), set->spec()) : Result<void>{}; !supported)

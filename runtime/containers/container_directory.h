@@ -74,7 +74,8 @@ inline bool is_up(const ContainerRecord& container) { return container.running |
 struct LogLine {
   bool error_stream = false;  // stderr
   WallTime at;
-  std::string text;  // with its newline, if it had one
+  std::string text;        // with its newline, if it had one
+  bool is_notice = false;  // not of the container: it says that lines are missing here, and every reader gets it
 };
 
 struct LogQuery {

@@ -82,6 +82,8 @@ bool wanted(const EventQuestion& question, const Notice& notice) {
          (!question.until || notice.at_ns <= question.until->ns);
 }
 
+constexpr const char* kEventsLost = "events_lost";  // passes all filters, because the lost ones might have
+
 // What happened on this node, put between what the log tells.
 class Telling {
  public:
@@ -94,10 +96,15 @@ class Telling {
 
   // False when the client has gone.
   bool notify(const Notice& notice) {
-    return !wanted(question_, notice) || out_.write(dump(notice_to_json(notice)) + "\n");
+    return (!wanted(question_, notice) && notice.action != kEventsLost) ||
+           out_.write(dump(notice_to_json(notice)) + "\n");
   }
   bool tell_local(std::chrono::milliseconds wait, std::int64_t up_to_ns = INT64_MAX) {
-    for (Notice& notice : context_.notices.next(place_, wait)) waiting_.push_back(std::move(notice));
+    std::vector<Notice> notices = context_.notices.next(place_, wait);
+    if (place_.missed > 0)
+      waiting_.push_back(
+          {"daemon", kEventsLost, {}, {{"count", std::to_string(place_.missed)}}, false, notices.front().at_ns});
+    for (Notice& notice : notices) waiting_.push_back(std::move(notice));
     while (!waiting_.empty() && waiting_.front().at_ns <= up_to_ns) {
       if (!notify(waiting_.front())) return false;
       waiting_.pop_front();

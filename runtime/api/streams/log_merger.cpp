@@ -17,6 +17,13 @@ std::string name_or_id(Gateway& gateway, Aggregate kind, const std::string& id) 
   return name.empty() ? id : name;
 }
 
+// With its service and slot, unless the cluster has forgotten it.
+std::string task_words(Gateway& gateway, const std::string& id) {
+  std::string name;
+  gateway.read([&](const View& view) { name = name_for_people(view, Aggregate::task, id); });
+  return name.empty() ? "task " + id.substr(0, 12) : fmt::format("task {} ({})", id.substr(0, 12), name);
+}
+
 // Rounded up, so that it can be given to --since.
 std::string whole_second_after(WallTime time) {
   const std::string text = rfc3339(WallTime{time.ns + kSecondNs - 1});
@@ -61,11 +68,15 @@ void LogMerger::take_message(const NodeLogSource& source, const wire::LogLines& 
 void LogMerger::gap_on(const std::string& node_id, const std::string& id, WallTime until, const std::string& why) {
   const bool is_service = scope_.services().contains(id);
   const std::string whose =
-      is_service ? "ended tasks of " + name_or_id(gateway_, Aggregate::service, id) : "task " + id.substr(0, 12);
+      is_service ? "ended tasks of " + name_or_id(gateway_, Aggregate::service, id) : task_words(gateway_, id);
   std::string text = fmt::format("the output of {} on {} before {} is gone: {}", whose,
                                  name_or_id(gateway_, Aggregate::node, node_id), whole_second_after(until), why);
   if (reported_.insert(text).second)
     report({{std::move(text), node_id, is_service ? id : scope_.service_id, is_service ? "" : id}, true});
+}
+
+void LogMerger::trouble_on(const std::string& node_id, const std::string& why) {
+  trouble(fmt::format("{} ({})", why, name_or_id(gateway_, Aggregate::node, node_id)));
 }
 
 void LogMerger::node_is_silent(const std::string& node_id, const std::string& why) {

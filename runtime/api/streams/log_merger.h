@@ -27,6 +27,7 @@ class LogMerger final : public LogTaker {
 
   // Passes one message of another node on, except for its error. `seen`: how far each task was read.
   void take_message(const NodeLogSource& source, const wire::LogLines& lines, LinePositions& seen);
+  void trouble_on(const std::string& node_id, const std::string& why);
   void node_is_silent(const std::string& node_id, const std::string& why);
   void report_lost_sources();
   void finish();  // without follow

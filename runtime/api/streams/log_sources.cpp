@@ -45,7 +45,8 @@ std::vector<NodeLogSource> sources_of_services(const View& view, const std::set<
   std::int64_t created_ns = INT64_MAX;
   for (const std::string& id : services) {
     for (const TaskPtr& task : view.tasks_of_service(id)) with_tasks.insert(task->node_id());
-    if (const ServicePtr service = view.service(id)) created_ns = std::min(created_ns, service->created_at_ns());
+    const ServicePtr service = view.service(id);
+    created_ns = std::min(created_ns, service ? service->created_at_ns() : 0);
   }
   std::vector<NodeLogSource> sources;
   for (const NodePtr& node : view.nodes()) {

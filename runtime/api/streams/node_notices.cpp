@@ -42,7 +42,7 @@ void NodeNotices::erase_values(const std::string& service_id) {
 
 NodeNotices::Cursor NodeNotices::end() const {
   const MutexLock lock{mutex_};
-  return {count_};
+  return {count_, true};
 }
 
 std::vector<Notice> NodeNotices::next(Cursor& cursor, std::chrono::milliseconds wait) const {
@@ -51,7 +51,8 @@ std::vector<Notice> NodeNotices::next(Cursor& cursor, std::chrono::milliseconds 
   while (count_ <= cursor.count && wait.count() > 0)
     if (!grown_.wait_until(mutex_, deadline)) break;
   const std::uint64_t dropped = count_ - kept_.size();
-  const std::uint64_t from = std::max(std::exchange(cursor.count, count_), dropped);
+  const std::uint64_t from = std::max(cursor.count, dropped);
+  cursor = {count_, true, cursor.has_begun ? from - cursor.count : 0};
   return {kept_.begin() + static_cast<std::ptrdiff_t>(from - dropped), kept_.end()};
 }
 

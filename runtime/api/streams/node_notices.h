@@ -25,6 +25,8 @@ class NodeNotices {
   // A reader's position: the number of notices before it.
   struct Cursor {
     std::uint64_t count = 0;
+    bool has_begun = false;    // else it asks for all that are kept
+    std::uint64_t missed = 0;  // before those of the last next(), because the reader was too slow
   };
   Cursor end() const;
   // The kept notices from `cursor` on, and moves `cursor` after them; empty if none came within `wait`.

@@ -50,7 +50,7 @@ void read_node(const NodeLogSource& source, LogInflow& inflow, LogMerger& merger
   }
   if (why.empty()) return;
   if (source.has_tasks)
-    merger.trouble(why);
+    merger.trouble_on(source.node_id, why);
   else
     merger.node_is_silent(source.node_id, why);
 }

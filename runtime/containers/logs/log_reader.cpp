@@ -119,7 +119,7 @@ class FileCursor final : public LogCursor {
   Progress read(const LineSink& sink) override {
     if (done_) return Progress::ended;
     const bool grows = query_.follow && source_.running();  // asked before reading: what came until then is in the file
-    if (!has_read_all_asked() && (read_block(sink) || next_file())) return done_ ? Progress::ended : Progress::more;
+    if (!has_read_all_asked() && (read_block(sink) || next_file(sink))) return done_ ? Progress::ended : Progress::more;
     buffer_.shrink_to_fit();
     if (grows) return Progress::waiting;
     for (auto line = joiner_.rest(); line && !done_; line = joiner_.rest()) give(*line, sink);
@@ -209,6 +209,7 @@ class FileCursor final : public LogCursor {
       const auto piece = parse_log_line(text);
       // By piece: the unfinished last line of a run would make the first line of the next run too old.
       if (!piece || (query_.since.ns != 0 && piece->at < query_.since)) continue;
+      last_at_ = piece->at;
       if (const auto line = joiner_.add(*piece)) give(*line, sink);
     }
     buffer_.erase(0, begin);
@@ -229,7 +230,7 @@ class FileCursor final : public LogCursor {
   }
 
   // Opens the file that follows the one just read, if the log has been rotated since.
-  bool next_file() {
+  bool next_file(const LineSink& sink) {
     if (!newer_.empty()) {
       if (fd_ && read_more()) return true;
       fd_ = unpacked(std::move(newer_.back()));
@@ -240,9 +241,17 @@ class FileCursor final : public LogCursor {
     auto next = unpacked(fd_ ? open_following(source_.path, fd_) : open_log(source_.path, 0));
     if (!next) return false;
     if (fd_ && read_more()) return true;  // written between our last read and the rotation
+    if (has_missed_a_file()) done_ = !sink(rotated_away_notice(last_at_));
     fd_ = std::move(next);
     begin_file();
     return true;
+  }
+
+  // A file that followed the one being read has been dropped, too.
+  bool has_missed_a_file() const {
+    struct stat info = {};
+    return ::fstat(fd_.get(), &info) == 0 &&
+           dropped_until(source_.path).ns > info.st_mtim.tv_sec * kSecondNs + info.st_mtim.tv_nsec;
   }
 
   bool read_more() {
@@ -258,6 +267,7 @@ class FileCursor final : public LogCursor {
   std::string buffer_;
   std::string last_read_;  // the bytes before the position of fd_
   LineJoiner joiner_;
+  WallTime last_at_;  // of the last line that was read
   bool done_ = false;
 };
 
@@ -265,6 +275,10 @@ class FileCursor final : public LogCursor {
 
 std::unique_ptr<LogCursor> open_log_cursor(LogSource source, const LogQuery& query) {
   return std::make_unique<FileCursor>(std::move(source), query);
+}
+
+LogLine rotated_away_notice(WallTime after) {
+  return {true, after, "skein: lines are missing here: the log was rotated before they were read\n", true};
 }
 
 void read_to_end(LogCursor& cursor, const LineSink& sink, const std::function<bool()>& cancelled) {

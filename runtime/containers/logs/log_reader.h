@@ -23,6 +23,8 @@ using LineSink = std::function<bool(const LogLine&)>;
 
 // Finds the beginning at once, so `tail` counts back from the moment of this call.
 std::unique_ptr<LogCursor> open_log_cursor(LogSource source, const LogQuery& query);
+// What a reader gets in place of the files that were dropped before it reached them. `after`: its last line's time.
+LogLine rotated_away_notice(WallTime after);
 // Blocks the caller's thread. It waits for lines by inotify, and asks `cancelled` at least four times a second.
 void read_to_end(LogCursor& cursor, const LineSink& sink, const std::function<bool()>& cancelled);
 // Makes those who follow the log at `path` ask again whether its container runs.

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "events/base/files.h"
+#include "runtime/containers/logs/log_rotation.h"
 
 namespace skein {
 namespace {
@@ -46,6 +47,7 @@ void LogSender::open_cursor(bool after_run) {
   query.follow = true;
   query.since.ns = position_.at;
   cursor_ = open_log_cursor(source_, query);
+  may_have_gap_ = dropped_until(source_.path).ns > position_.at;
   progress_ = LogCursor::Progress::more;
 }
 
@@ -71,7 +73,10 @@ void LogSender::save_position() {
 LogSender::Need LogSender::step() {
   if (lines_.empty()) {
     progress_ = cursor_->read([this](const LogLine& line) {
-      if (!skip_.skips(line)) lines_.push_back(line);
+      // If the last line that was sent is still there, nothing is missing.
+      if (std::exchange(may_have_gap_, false) && line.at.ns > position_.at)
+        lines_.push_back(rotated_away_notice(position_.at == 0 ? WallTime{line.at.ns - 1} : WallTime{position_.at}));
+      if (line.is_notice || !skip_.skips(line)) lines_.push_back(line);
       return true;
     });
     if (progress_ == LogCursor::Progress::waiting) return Need::lines;

@@ -56,6 +56,7 @@ class LogSender {
   bool unsaved_ = false;
   std::uint64_t sent_messages_ = 0;
   LineSkip skip_{{}};
+  bool may_have_gap_ = false;  // files were dropped since the position
   std::unique_ptr<LogCursor> cursor_;
   LogCursor::Progress progress_ = LogCursor::Progress::more;
   std::deque<LogLine> lines_;

@@ -97,10 +97,15 @@ Result<LogSettings> log_settings(const LogDriver& driver) {
   return settings;
 }
 
-Result<void> check_log_patterns(const LogDriver& driver) {
+Result<void> check_new_log_options(const LogDriver& driver) {
   if (driver.name() == "none") return {};
   PatternBudget budget;
   for (const Label& option : driver.options()) {
+    if (option.key() == "mode" && option.value() == "blocking" && !driver.name().empty() &&
+        defaults_of(driver.name()).forwarded())
+      return invalid("mode=blocking is not supported for the log driver " + driver.name() +
+                     ": a container never waits for its collector. Its lines wait in files, whose size "
+                     "cache-max-size and cache-max-file set");
     if (option.key() != "labels-regex" && option.key() != "env-regex") continue;
     if (const auto pattern = Pattern::compile(option.value(), budget); !pattern)
       return invalid("invalid regular expression for " + option.key() + ": '" + bounded_text(option.value(), 100) +

@@ -39,9 +39,9 @@ struct LogSettings {
 // The drivers of this node, by name.
 const std::vector<std::string>& log_drivers();
 Result<LogSettings> log_settings(const LogDriver& driver);
-// Checks labels-regex and env-regex where a user gives them. log_settings() does not: releases 0.1 and 0.2 stored
-// expressions of ECMAScript, and such a container must still start.
-Result<void> check_log_patterns(const LogDriver& driver);
+// Checks labels-regex, env-regex and mode where a user gives them. log_settings() does not: earlier releases stored
+// values that are refused now, and such a container must still start.
+Result<void> check_new_log_options(const LogDriver& driver);
 // What a container asks for; a driver it does not name, and options of that driver it does not set, are the node's.
 LogDriver with_defaults(LogDriver wanted, const LogDriver& of_node);
 // A json-file log that has no max-size gets one, and max-file if it has none.

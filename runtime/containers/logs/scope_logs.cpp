@@ -135,7 +135,7 @@ LogCursor::Progress ScopeLogs::read(LogTaker& taker) {
 // The reader's position counts the lines that it has got, so the filter comes first.
 LogCursor::Progress ScopeLogs::read_block(Source& source, LogTaker& taker) const {
   return source.cursor->read([&](const LogLine& line) {
-    if (!filter_->passes(line.text) || source.skip.skips(line)) return true;
+    if (!line.is_notice && (!filter_->passes(line.text) || source.skip.skips(line))) return true;
     if (const auto first = std::exchange(source.unnamed, std::nullopt)) taker.source(source.task_id, *first);
     return taker.take(source.task_id, line);
   });

@@ -10,6 +10,7 @@
 #include "runtime/images/registry/registry_trust.h"
 #include "runtime/node/config/container_settings.h"
 #include "runtime/node/config/network_settings.h"
+#include "runtime/node/config/request_budget.h"
 #include "runtime/node/daemon_config.h"
 #include "runtime/node/generic_resources.h"
 #include "runtime/node/operations.h"
@@ -22,7 +23,7 @@ namespace {
 std::string check_log(const DaemonConfig& config) {
   for (const std::string& option : config.log_opts)
     if (option.find('=') == std::string::npos) return "invalid log opt '" + option + "': use key=value";
-  if (const auto fine = check_log_patterns(default_log(config)); !fine) return fine.refusal().text;
+  if (const auto fine = check_new_log_options(default_log(config)); !fine) return fine.refusal().text;
   const auto settings = log_settings(default_log(config));
   return settings ? "" : settings.refusal().text;
 }
@@ -53,6 +54,7 @@ std::string check_labels(const std::vector<std::string>& labels) {
 std::string check_defaults(const DaemonConfig& config) {
   if (auto parsed = parse_generic_resources(config.generic_resources); !parsed) return parsed.refusal().text;
   if (auto defaults = container_defaults(config); !defaults) return defaults.refusal().text;
+  if (auto budget = request_budget(config); !budget) return budget.refusal().text;
   if (auto pool = subnet_pool(config); !pool) return pool.refusal().text;
   if (auto bridge = default_bridge(config); !bridge) return bridge.refusal().text;
   return "";

@@ -172,6 +172,23 @@ class LogDriverTest(unittest.TestCase):
         numbers = [int(server.messages.get(timeout=60).rsplit(b" ", 1)[1]) for _ in range(8000)]
         self.assertEqual(numbers, list(range(1000, 9000)))
 
+    def test_a_server_is_told_of_the_lines_that_the_files_do_not_hold_any_more(self):
+        path = os.path.join(self.node.exec_root, "later")
+        container = self.run_with("syslog", "syslog-address=unix://" + path, "cache-max-size=40k", "cache-max-file=2",
+                                  script="for i in 1 2 3 4 5 6; do seq ${i}000 ${i}999; sleep 0.7; done; sleep 99")
+        wait_until(lambda: self.node.docker("logs", "--tail", "1", container) == "6999", "all is written", 60)
+        server = self.receiver(socket.AF_UNIX, socket.SOCK_STREAM, path, end=b"\n")
+        texts = []
+        while len(texts) < 6000 and texts[-1:] != ["6999"]:
+            texts.append(server.messages.get(timeout=60).decode().split("]: ")[1].strip())
+        notices = [at for at, text in enumerate(texts) if text.startswith("skein: lines are missing here")]
+        numbers = [999] + [int(text) for text in texts if text.isdigit()]
+        self.assertEqual(len(notices), sum(after != before + 1 for before, after in zip(numbers, numbers[1:])))
+        self.assertTrue(notices)
+        self.node.docker("run", "--log-driver", "syslog", "--log-opt", "mode=blocking", shell_image.NAME, "true",
+                         status=125)
+        self.assertIn("never waits for its collector", self.node.stderr)
+
     def test_a_removal_waits_for_a_slow_server_but_not_for_one_that_is_away(self):
         slow, away = (os.path.join(self.node.exec_root, name) for name in ("slow", "away"))
         server = self.receiver(socket.AF_UNIX, socket.SOCK_STREAM, slow, end=b"\n", pause=0.5)

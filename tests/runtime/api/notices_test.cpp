@@ -80,8 +80,10 @@ TEST(NodeNotices, KeepTheNewestAndEachReadersPlace) {
   const std::vector<Notice> kept = notices.next(place, kNoWait);
   ASSERT_EQ(kept.size(), NodeNotices::kKept);
   EXPECT_EQ(kept.front().action, "2");
+  EXPECT_EQ(place.missed, 2U);
   EXPECT_EQ(notices.complete_since_ns(), 2);
   EXPECT_THAT(notices.next(place, kNoWait), IsEmpty());
+  EXPECT_EQ(place.missed, 0U);
 }
 
 // A worker, with a container that comes and goes.

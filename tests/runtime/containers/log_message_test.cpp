@@ -67,7 +67,7 @@ TEST(LogDetailsTest, AStoredExpressionThatCannotBeCompiledChoosesNothing) {
   container.task = std::make_shared<const AssignedTask>(task);
   container.env = {"A=1", "B=2"};
   EXPECT_TRUE(log_settings(driver));
-  EXPECT_EQ(check_log_patterns(driver).refusal().text,
+  EXPECT_EQ(check_new_log_options(driver).refusal().text,
             "invalid regular expression for env-regex: '(?!B)': error parsing regexp: invalid perl operator: (?!");
   EXPECT_EQ(log_details(container), (std::vector<std::pair<std::string, std::string>>{{"B", "2"}}));
 }

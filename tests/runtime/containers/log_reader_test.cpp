@@ -198,6 +198,29 @@ TEST_F(LogReaderTest, FollowReadsWhatWasPackedMeanwhile) {
   EXPECT_TRUE(fs::exists(path_ + ".5.gz"));
 }
 
+TEST_F(LogReaderTest, AFollowerIsToldOfTheFilesThatItHasMissed) {
+  const LogSettings settings{.max_size = 1, .max_file = 2};
+  std::ofstream{dir_ / "ctl"}.close();
+  const auto write_and_rotate = [&](int n) {
+    write(line(n, "stdout F " + std::to_string(n)));
+    fs::last_write_time(path_,
+                        std::chrono::file_clock::from_sys(std::chrono::sys_seconds{std::chrono::seconds{n + 1}}));
+    rotate_log(settings, path_, dir_);
+  };
+  std::string got;
+  const auto sink = [&](const LogLine& each) {
+    got += each.is_notice ? "missing\n" : each.text;
+    if (each.text == "0\n") write_and_rotate(1);  // only the file that is being read is dropped
+    for (int n = 2; each.text == "1\n" && n <= 4; ++n) write_and_rotate(n);
+    return true;
+  };
+  write_and_rotate(0);
+  LogQuery query;
+  query.follow = true;
+  read_to_end(*open_log_cursor({path_, [] { return false; }}, query), sink, [] { return false; });
+  EXPECT_EQ(got, "0\n1\nmissing\n4\n");
+}
+
 TEST_F(LogReaderTest, RotationWithoutCompressionLeavesTheFilesOfLogrotate) {
   std::ofstream{path_ + ".1.gz"}.close();
   write(line(0, "stdout F 0"));

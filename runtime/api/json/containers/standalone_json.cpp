@@ -216,7 +216,7 @@ class Reading {
     LogDriver& driver = *out_.spec.common.mutable_spec()->mutable_log_driver();
     driver.set_name(log.text("Type"));
     log.labels("Config", driver.mutable_options());
-    if (auto fine = check_log_patterns(driver); !fine) host_.complain(fine.refusal().text);
+    if (auto fine = check_new_log_options(driver); !fine) host_.complain(fine.refusal().text);
   }
 
   void read_security(const std::string& option) {
