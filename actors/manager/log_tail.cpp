@@ -7,7 +7,7 @@ namespace skein {
 
 Result<std::vector<RecordPtr>> StoredTail::next(std::chrono::milliseconds wait) {
   const LogIndex committed = signal_->wait_past(prev(next_), wait);
-  if (signal_->closed()) return Refusal{Errc::unavailable, "this node is leaving the swarm"};
+  if (signal_->closed()) return Refusal{Errc::unavailable, "this manager is stopping, or is leaving the swarm"};
   if (committed < next_) return std::vector<RecordPtr>{};
   ReadBounds bounds;
   bounds.records_max = std::min<std::size_t>(bounds.records_max, committed.value() - next_.value() + 1);

@@ -146,7 +146,7 @@ Result<void> ManagerGateway::barrier() {
   caf::anon_send(manager_.log_actor,
                  AskBarrier{[promise = std::move(promise)](const Result<void>& told) { promise->set_value(told); }});
   if (std::optional<Result<void>> told = wait_for(std::move(done))) return *std::move(told);
-  return Refusal{Errc::unavailable, "this node is leaving the swarm"};
+  return Refusal{Errc::unavailable, "this manager is stopping, or is leaving the swarm"};
 }
 
 std::vector<ManagerSeen> ManagerGateway::managers() const {

@@ -95,6 +95,39 @@ Result<LogIndex> removal_of(Gateway& gateway, control::Kind kind, const std::str
   return found;
 }
 
+Result<RecordPtr> last_record_with(Gateway& gateway, Event::BodyCase type, const std::string& id, LogIndex upto,
+                                   const std::function<bool()>& gone) {
+  LogIndex end = end_of_search(gateway, upto), found;
+  const LookAtRecord look = [&](const Record& record) {
+    for (const Event& event : record.events())
+      if (event.body_case() == type && event.id() == id) found = LogIndex{record.index()};
+  };
+  if (auto done = search_where(gateway, {{type_term(type)}, {term_of("id", id)}}, end, look, gone); !done)
+    return done.refusal();
+  return found == LogIndex{} ? Result<RecordPtr>{RecordPtr{}} : gateway.record(found);
+}
+
+Result<std::vector<PastService>> services_ever(Gateway& gateway, const std::string& name, const std::string& stack,
+                                               const std::function<bool()>& gone) {
+  std::vector<PastService> found;
+  const auto add = [&](const std::string& id, const ServiceSpec& spec) {
+    if (name.empty() ? stack_in(spec.labels()) == stack : spec.name() == name) found.push_back({id, spec.name()});
+  };
+  const auto begun = look_at_beginning(gateway, [&](const View& view) {
+    for (const ServicePtr& service : view.services()) add(service->id(), service->spec());
+  });
+  if (!begun) return begun.refusal();
+  TermQuery creations{{type_term(Event::kServiceCreated)}};
+  if (!name.empty()) creations.push_back({term_of(row_of(Aggregate::service).name, name)});
+  const LookAtRecord look = [&](const Record& record) {
+    for (const Event& event : record.events())
+      if (event.has_service_created()) add(event.id(), event.service_created().spec());
+  };
+  LogIndex end = end_of_search(gateway, kOpenEnd);
+  if (auto done = search_where(gateway, creations, end, look, gone); !done) return done.refusal();
+  return found;
+}
+
 Result<std::vector<std::uint64_t>> removals_in_stack(Gateway& gateway, const std::string& stack, LogIndex upto,
                                                      const std::function<bool()>& gone) {
   std::vector<std::uint64_t> removals;

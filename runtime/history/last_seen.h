@@ -18,6 +18,17 @@ namespace skein {
 Result<LogIndex> removal_of(Gateway& gateway, control::Kind kind, const std::string& typed, LogIndex upto,
                             const std::function<bool()>& gone);
 
+// The newest record up to `upto` with such an event of this object; null: there is none.
+Result<RecordPtr> last_record_with(Gateway& gateway, Event::BodyCase type, const std::string& id, LogIndex upto,
+                                   const std::function<bool()>& gone);
+
+// The services that have had this name, or else were part of this stack, whether or not they exist. Oldest first.
+struct PastService {
+  std::string id, name;
+};
+Result<std::vector<PastService>> services_ever(Gateway& gateway, const std::string& name, const std::string& stack,
+                                               const std::function<bool()>& gone);
+
 // The records that removed parts of the stack since the last one was created; newest first.
 Result<std::vector<std::uint64_t>> removals_in_stack(Gateway& gateway, const std::string& stack, LogIndex upto,
                                                      const std::function<bool()>& gone);

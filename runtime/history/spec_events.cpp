@@ -55,7 +55,8 @@ Result<SpecState> SpecReader::state_at(const control::Moment& at) const {
   if (at.at_case() == control::Moment::AT_NOT_SET) {
     if (Result<void> fresh = gateway.barrier(); !fresh) return fresh.refusal();
     gateway.read(take);
-    if (state.index == LogIndex{}) return Refusal{Errc::unavailable, "this node is leaving the swarm"};
+    if (state.index == LogIndex{})
+      return Refusal{Errc::unavailable, "this manager is stopping, or is leaving the swarm"};
     return state;
   }
   const Moment moment = at.has_index() ? Moment{LogIndex{at.index()}} : Moment{WallTime{at.time_ns()}};

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "events/domain/erased_values.h"
+#include "events/views/aggregates.h"
 
 namespace skein {
 namespace {
@@ -178,6 +179,18 @@ Result<ChangeReport> changed_fields(const SpecReader& reader, const control::Cha
     if (Result<void> read = reader.each_event(run, look); !read) return read.refusal();
   }
   return report;
+}
+
+// The line of a changed setting has its name already.
+bool is_spec_update(const Event& event) {
+  return may_change_spec(event.body_case()) && !creates_object(event) && !removes_object(event) &&
+         !event.has_setting_changed();
+}
+
+std::string changed_field_words(const ObjectChange& update) {
+  std::string names = field_names({update.fields().begin(), update.fields().end()});
+  if (update.values_erased()) names += names.empty() ? "perhaps erased values" : ", perhaps erased values";
+  return names.empty() ? "nothing" : names;
 }
 
 }  // namespace skein

@@ -14,5 +14,7 @@ Result<ChangeReport> service_versions(const SpecReader& reader, const control::S
 // Without authors. Reads one state for each group of records that are near each other, and the records between them.
 // Errors: invalid (too many records), not_found (an index is not in the log).
 Result<ChangeReport> changed_fields(const SpecReader& reader, const control::ChangedFieldsRequest& request);
+bool is_spec_update(const Event& event);                      // whose fields are worth naming
+std::string changed_field_words(const ObjectChange& update);  // "image, env[MODE]", or "nothing"
 
 }  // namespace skein

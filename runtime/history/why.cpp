@@ -1,12 +1,19 @@
 #include "runtime/history/why.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
+#include <ranges>
+#include <set>
 #include <utility>
 
+#include "events/domain/spec/route_labels.h"
 #include "events/views/event_targets.h"
+#include "runtime/api/reader_gateway.h"
 #include "runtime/history/last_seen.h"
 #include "runtime/history/why_story.h"
+#include "runtime/query/cluster_status.h"
 
 namespace skein {
 namespace {
@@ -138,19 +145,38 @@ class WhyChain {
   bool cut_short_ = false;
 };
 
-Result<Reasons> explain_subject(Gateway& gateway, const WhySubject& subject, const std::function<bool()>& gone) {
+// What only the leader observes: failing or slow requests, and the trouble of a volume.
+void add_problem_notes(Gateway& gateway, const WhySubject& subject, std::optional<Moment> at, Narrator& narrator) {
+  std::set<std::string> ids;
+  if (subject.volume) ids.insert(subject.id);
+  for (const ServiceStanding& standing : subject.services)
+    if (route::has_routes(standing.service->spec())) ids.insert(standing.service->id());
+  if (ids.empty() || !subject.removals.empty()) return;
+  Result<ClusterStatus> status = read_status_at(gateway, at);
+  if (!status) return;
+  for (Problem& problem : status->problems) {
+    if (problem.kind() == "service" || !ids.contains(problem.object_id())) continue;
+    hide_like_records(gateway, problem);
+    narrator.add_note(fmt::format("Problem of {} since {}: {}{}.", problem.name(), time_words(problem.since_ns()),
+                                  problem.what(), problem.why().empty() ? "" : "; " + problem.why()));
+  }
+}
+
+Result<Reasons> explain_subject(Gateway& gateway, const WhySubject& subject, std::optional<Moment> at,
+                                const std::function<bool()>& gone) {
   LogFacts facts{gateway, subject.index, gone};
   const WhyLife life = life_of(facts, subject);
   Narrator narrator{facts};
   narrator.set_subject(subject.id);
   std::string sentence = (subject.kind == Aggregate::task ? task_story : object_story)(narrator, subject, life);
+  add_problem_notes(gateway, subject, at, narrator);
   // The chain may reach dropped records that the sentence does not need.
   control::Explanation explanation = narrator.finish(std::move(sentence));
   WhyChain chain{facts, subject};
   for (const std::uint64_t index : narrator.causes()) chain.add(index);
   for (const RecordPtr& record : life.records) chain.add(record);
   for (const std::vector<std::uint64_t>* indexes : {&subject.known, &subject.removals})
-    for (std::size_t at = 0; at < std::min(indexes->size(), kStepsMax + 1); ++at) chain.add((*indexes)[at]);
+    for (const std::uint64_t index : *indexes | std::views::take(kStepsMax + 1)) chain.add(index);
   if (const std::optional<Refusal>& failure = facts.failure()) return *failure;
   Reasons reasons = chain.reasons();
   reasons.explanation = std::move(explanation);
@@ -172,7 +198,7 @@ Result<Reasons> why(Gateway& gateway, control::Kind kind, const std::string& typ
       subject = *std::move(found);
   }
   if (!subject) return subject.refusal();
-  return explain_subject(gateway, *subject, gone);
+  return explain_subject(gateway, *subject, at, gone);
 }
 
 Result<Reasons> why_stack(Gateway& gateway, const std::string& name, std::optional<Moment> at,
@@ -186,7 +212,7 @@ Result<Reasons> why_stack(Gateway& gateway, const std::string& name, std::option
     if (!removals->empty()) stack = WhySubject{.name = name, .index = index.value(), .removals = *std::move(removals)};
   }
   if (!stack) return stack.refusal();
-  return explain_subject(gateway, *stack, gone);
+  return explain_subject(gateway, *stack, at, gone);
 }
 
 }  // namespace skein

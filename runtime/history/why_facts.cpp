@@ -60,6 +60,12 @@ std::vector<RecordPtr> LogFacts::records_about(const std::string& id, std::uint6
   return found;
 }
 
+RecordPtr LogFacts::last_with(Event::BodyCase type, const std::string& id) {
+  const Result<RecordPtr> found = last_record_with(gateway_, type, id, LogIndex{upto_}, gone_);
+  if (!found) note(found.refusal());
+  return found ? *found : nullptr;
+}
+
 std::uint64_t LogFacts::first_since(std::int64_t at_ns) {
   const Result<LogIndex> first = gateway_.first_since(WallTime{at_ns});
   if (first) return first->value();

@@ -48,7 +48,8 @@ class LogFacts {
   RecordPtr record(std::uint64_t index);
   // The records from `first` to `last` that have an event with this id.
   std::vector<RecordPtr> records_about(const std::string& id, std::uint64_t first, std::uint64_t last);
-  std::uint64_t first_since(std::int64_t at_ns);  // the oldest record if that time was dropped
+  RecordPtr last_with(Event::BodyCase type, const std::string& id);  // the newest record with such an event
+  std::uint64_t first_since(std::int64_t at_ns);                     // the oldest record if that time was dropped
 
   NodePtr node_at(std::uint64_t index, const std::string& id);
   KnownTask task_at(std::uint64_t index, const std::string& id);

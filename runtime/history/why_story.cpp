@@ -184,6 +184,9 @@ std::string object_story(Narrator& narrator, const WhySubject& subject, const Wh
     return called + " does not exist" + with_deed(narrator, " because ", subject.removals.front(), subject.id);
   if (subject.node) return node_story(narrator, *subject.node, created);
   if (!subject.services.empty()) return service_story(narrator, subject.services.front());
+  if (subject.kind == Aggregate::volume)
+    return fmt::format("{}{}; {}", volume_story(narrator, subject), created.empty() ? "" : "; " + created,
+                       users_words(subject.users));
   const bool was_changed = !creation || creation->index() != subject.last;
   return fmt::format("{} exists{}{}; {}", called, created.empty() ? "" : " because " + created,
                      was_changed ? with_deed(narrator, "; ", subject.last, subject.id) : "",

@@ -16,6 +16,7 @@ struct WhyLife {
 
 std::string task_story(Narrator& narrator, const WhySubject& subject, const WhyLife& life);
 std::string object_story(Narrator& narrator, const WhySubject& subject, const WhyLife& life);
+std::string volume_story(Narrator& narrator, const WhySubject& subject);  // without its users
 
 // "waits for a node: no suitable node (...)", "waits for service db". REQUIRES that the task is held back.
 std::string waiting_words(Narrator& narrator, const Task& task);

@@ -9,7 +9,10 @@
 #include "actors/plan/service/roll_out.h"
 #include "actors/plan/service/slots.h"
 #include "events/domain/image_runs.h"
+#include "events/domain/local_moves.h"
 #include "events/domain/service.h"
+#include "events/domain/volume_homes.h"
+#include "events/domain/volume_snapshots.h"
 #include "events/views/event_targets.h"
 #include "events/views/spec_followers.h"
 
@@ -217,6 +220,36 @@ Result<WhySubject> used_subject(const View& view, Aggregate kind, const Result<S
   return subject;
 }
 
+std::vector<std::string> services_mounting(const View& view, const std::string& volume) {
+  std::vector<std::string> names;
+  for (const ServicePtr& service : view.services())
+    if (std::ranges::contains(volume::mounted_by_all_slots(service->spec()), volume, &volume::Mounted::name))
+      names.push_back(service->spec().name());
+  std::ranges::sort(names);
+  return names;
+}
+
+// A name is that of a plain volume before it is the prefix of an id.
+Result<WhySubject> volume_subject(const View& view, const std::string& typed) {
+  const Result<Object> found = view.find(Aggregate::volume, typed);
+  const std::vector<const VolumeHome*> homes = volume_homes::of_volume(*view.storage(), typed);
+  WhySubject subject{.kind = Aggregate::volume, .name = typed, .index = view.index().value()};
+  if (found && (found->name() == typed || homes.empty())) {
+    subject = subject_for(view, Aggregate::volume, *found->as<ClusterVolume>());
+    subject.volume = found->as<ClusterVolume>();
+    if (subject.volume->has_move()) subject.move = subject.volume->move();
+  } else if (homes.empty()) {
+    if (found.refusal().code != Errc::not_found) return found.refusal();
+    return Refusal{Errc::not_found,
+                   "volume " + typed + " not found; the log knows a plain volume once a task has used it"};
+  } else {
+    for (const VolumeHome* home : homes) subject.known.push_back(subject.homes.emplace_back(*home).index());
+    if (const VolumeMove* move = local_moves::find(*view.storage(), typed)) subject.move = *move;
+  }
+  subject.users = services_mounting(view, subject.name);
+  return subject;
+}
+
 }  // namespace
 
 Result<WhySubject> subject_in(const View& view, control::Kind kind, const std::string& typed) {
@@ -233,8 +266,10 @@ Result<WhySubject> subject_in(const View& view, control::Kind kind, const std::s
       return used_subject(view, Aggregate::secret, view.find_secret(typed));
     case control::CONFIGS:
       return used_subject(view, Aggregate::config, view.find_config(typed));
+    case control::VOLUMES:
+      return volume_subject(view, typed);
     default:
-      return invalid("why needs a task, a service, a node, a stack, a secret, a config or a network");
+      return invalid("why needs a task, a service, a node, a stack, a secret, a config, a network or a volume");
   }
 }
 

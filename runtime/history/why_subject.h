@@ -1,6 +1,7 @@
 // WhySubject: the object that why() explains, as one state shows it, with where to look for its records. Pure.
 #pragma once
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -39,8 +40,11 @@ struct WhySubject {
   bool is_on_lost_node = false;  // that task
   bool is_delayed = false;       // its restart delay has not passed
   NodePtr node = {};
+  StatePtr<ClusterVolume> volume = {};         // null for a plain one
+  std::vector<VolumeHome> homes = {};          // of a plain one
+  std::optional<VolumeMove> move = {};         // of either
   std::vector<ServiceStanding> services = {};  // itself, or those of the stack
-  std::vector<std::string> users = {};         // the services that use a secret, config or network, by name
+  std::vector<std::string> users = {};         // the services that use a secret, config, network or volume, by name
 };
 
 // Refused: not_found and invalid with Docker's texts; invalid for a kind that cannot be explained.

@@ -108,7 +108,8 @@ Result<void> RevertPreparation::read_states(const Moment& moment) {
   };
   if (Result<void> read = gateway_.read_at(moment, into(past_)); !read) return read;
   gateway_.read(into(now_));
-  if (now_.cluster->id().empty()) return Refusal{Errc::unavailable, "this node is leaving the swarm"};
+  if (now_.cluster->id().empty())
+    return Refusal{Errc::unavailable, "this manager is stopping, or is leaving the swarm"};
   if (past_.cluster->id().empty()) return invalid("the swarm did not exist yet at that moment");
   const auto has_any = [this](Aggregate kind, const auto& objects) {
     return std::ranges::any_of(objects, [&](const auto& each) {

@@ -147,6 +147,9 @@ class VolumeMoveTest(unittest.TestCase):
         self.assertEqual(self.move(self.home), "data has moved\njournal has moved")
         self.has_every_row(self.home)
         self.assertIn("equals the live state", self.home.skein("log", "replay"))
+        self.assertRegex(self.home.skein("why", "data"),
+                         r"^volume data is on %s because .*root began to move volume data .*used by db\."
+                         % self.home.name)
 
     def test_the_command_fails_if_only_the_named_volume_has_moved(self):
         self.start()

@@ -123,7 +123,8 @@ void add_why_command(CLI::App& app, Session& session) {
                                    {"stack", kWhyOfStack},
                                    {"secret", control::SECRETS},
                                    {"config", control::CONFIGS},
-                                   {"network", control::NETWORKS}})
+                                   {"network", control::NETWORKS},
+                                   {"volume", control::VOLUMES}})
     add_why_flags(*why->add_subcommand(name, std::string{"Explain the state of a "} + name), session, kind, name);
   add_why_flags(*why->add_subcommand("route", "Explain where requests for a host and path go"), session, std::nullopt,
                 "route");

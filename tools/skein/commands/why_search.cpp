@@ -12,10 +12,10 @@ namespace skein::cli {
 namespace {
 
 constexpr std::array kExplained{control::SERVICES, control::NODES, control::TASKS};
-constexpr std::array kExplainedIfListed{control::SECRETS, control::CONFIGS, control::NETWORKS};
+constexpr std::array kExplainedIfListed{control::SECRETS, control::CONFIGS, control::NETWORKS, control::VOLUMES};
 // A stack is first, because it may exist.
-constexpr std::array kSearchedInLog{kWhyOfStack,      control::SERVICES, control::NODES,   control::TASKS,
-                                    control::SECRETS, control::CONFIGS,  control::NETWORKS};
+constexpr std::array kSearchedInLog{kWhyOfStack,      control::SERVICES, control::NODES,    control::TASKS,
+                                    control::SECRETS, control::CONFIGS,  control::NETWORKS, control::VOLUMES};
 
 // As lists call it, or as explanations do: by the host name of its node if its service is global, and "job.0".
 bool is_called(const control::Answer& answer, const Task& task, const std::string& typed) {
