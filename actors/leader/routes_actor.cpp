@@ -210,8 +210,9 @@ void answer_route_status(const RoutesState& state, const Submit& submit) {
   for (RouteProblem& problem : state.entries.has_entry_node() ? state.updates->problems(state.entries.closed_ports())
                                                               : state.updates->problems_without_entry_node())
     *status.add_problems() = std::move(problem);
-  for (RouteErrors& errors : state.errors.failing(state.args.world->clock->now().ns))
-    *status.add_errors() = std::move(errors);
+  const std::int64_t now_ns = state.args.world->clock->now().ns;
+  for (RouteErrors& errors : state.errors.failing(now_ns)) *status.add_errors() = std::move(errors);
+  for (SlowRoute& slow : state.errors.slow(now_ns)) *status.add_slow() = std::move(slow);
   submit.reply(outcome);
 }
 

@@ -191,6 +191,7 @@ constexpr auto kClassedFields = std::to_array<ClassedFields>({
     {"PathStatus", "note"},
     {"RouteProblem", "key", "problem"},
     {"RouteErrors", "key"},
+    {"SlowRoute", "key"},
 });
 
 constexpr auto kHarmlessLabels = std::to_array<std::string_view>({

@@ -57,6 +57,7 @@ constexpr std::array kControlOperations{
     grpc_call("SwarmInit", "swarm init", Effect::act),
     grpc_call("SwarmLeave", "swarm leave", Effect::act),
     Operation{"gRPC", "TaskLogs", "service logs", Effect::disclose, kServiceId},
+    Operation{"gRPC", "Survey?REQUESTS", "service logs", Effect::disclose, kServiceId},
     submitted("Submit/UpdateCluster", "swarm update"),
     submitted("Submit/ChangeSetting", "setting set"),
     submitted("Submit/ReleaseVolume", "volume release"),

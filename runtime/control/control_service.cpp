@@ -23,7 +23,6 @@
 #include "runtime/control/answer_pages.h"
 #include "runtime/control/follower_count.h"
 #include "runtime/control/node_state.h"
-#include "runtime/control/task_logs.h"
 #include "runtime/grpc/status.h"
 #include "runtime/grpc/unary_call.h"
 #include "runtime/history/log_reports.h"
@@ -88,18 +87,6 @@ std::vector<LocalNetwork> local_networks_of(const LocalNetworks& networks, const
   return locals;
 }
 
-Refusal no_manager(const LocalState& state) {
-  if (!state.error.empty()) return {Errc::unavailable, state.error};
-  if (state.kind == LocalState::Kind::locked)
-    return {Errc::unavailable, "Swarm is encrypted and needs to be unlocked before it can be used."};
-  if (state.kind == LocalState::Kind::inactive)
-    return {Errc::unavailable,
-            "This node is not a swarm manager. Use \"skein swarm init\" to start a swarm here and try again."};
-  return {Errc::unavailable,
-          "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster state. Please run "
-          "this command on a manager node or promote the current node to a manager."};
-}
-
 template <class Message>
 std::function<void(const LogProgress&)> progress_on(grpc::ServerWriter<Message>& out) {
   return [&out](const LogProgress& now) {
@@ -144,6 +131,18 @@ std::optional<Moment> moment_of(const control::Moment& at) {
   if (at.has_index()) return LogIndex{at.index()};
   if (at.has_time_ns()) return WallTime{at.time_ns()};
   return std::nullopt;
+}
+
+Refusal ControlService::no_manager(const LocalState& state) {
+  if (!state.error.empty()) return {Errc::unavailable, state.error};
+  if (state.kind == LocalState::Kind::locked)
+    return {Errc::unavailable, "Swarm is encrypted and needs to be unlocked before it can be used."};
+  if (state.kind == LocalState::Kind::inactive)
+    return {Errc::unavailable,
+            "This node is not a swarm manager. Use \"skein swarm init\" to start a swarm here and try again."};
+  return {Errc::unavailable,
+          "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster state. Please run "
+          "this command on a manager node or promote the current node to a manager."};
 }
 
 Result<Caller> ControlService::admit(const grpc::ServerContextBase& context, std::string_view call,
@@ -455,26 +454,6 @@ grpc::Status ControlService::Prove(grpc::ServerContext* context, const control::
   *reply = *std::move(claim);
   reply->set_about(request->about());
   return grpc::Status::OK;
-}
-
-grpc::Status ControlService::TaskLogs(grpc::ServerContext* context, const control::LogsRequest* request,
-                                      grpc::ServerWriter<control::LogBatch>* out) {
-  const std::shared_ptr<Gateway> gateway = ports_.gateway();
-  const auto in_stack = gateway ? services_of_stack(*gateway, request->stack()) : std::vector<std::string>{};
-  for (const std::string& id : in_stack)
-    if (const auto caller = admit(*context, __func__, service_object(*gateway, id)); !caller)
-      return to_status(caller.refusal());
-  AccessObject object;
-  if (gateway && ports_.checks.call && in_stack.empty())
-    object =
-        request->task().empty() ? service_object(*gateway, request->service()) : task_object(*gateway, request->task());
-  if (in_stack.empty())
-    if (const auto caller = admit(*context, __func__, object); !caller) return to_status(caller.refusal());
-  if (!gateway) return to_status(no_manager(ports_.node.state()));
-  const FollowerCount counted{followers_, request->follow()};
-  if (const auto admitted = counted.admitted(); !admitted) return to_status(admitted.refusal());
-  const LogSink sink{[&](const control::LogBatch& batch) { return out->Write(batch); }, gone(*context, gateway)};
-  return end_of_stream(stream_task_logs(*gateway, ports_.containers, *request, in_stack, sink), gateway);
 }
 
 }  // namespace skein

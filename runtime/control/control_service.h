@@ -112,10 +112,14 @@ class ControlService final : public AsyncControlService {
   // `call`: the name of the call's row. These are the only ways to the caller, the cluster and the audit.
   Result<Caller> admit(const grpc::ServerContextBase& context, std::string_view call,
                        const AccessObject& object = {}) const;
+  Result<void> admit_for_services(const grpc::ServerContextBase& context, std::string_view call,
+                                  const std::vector<ServicePtr>& services) const;
   Result<std::shared_ptr<Gateway>> gateway_for(const grpc::ServerContextBase& context, std::string_view call) const;
   Result<std::shared_ptr<LogAudit>> audit_for(const grpc::ServerContextBase& context, std::string_view call) const;
   void note_end(const Caller& caller, std::string_view call, const Result<void>& outcome,
                 const AccessObject& object = {}) const;
+  static Refusal no_manager(const LocalState& state);
+  Result<RequestAnswer> search_requests(const grpc::ServerContext& context, const RequestQuestion& question) const;
   // Both end early if the caller goes. `progress` may be empty.
   using ShowProgress = std::function<void(const LogProgress&)>;
   Result<control::VerifyReport> verify(const grpc::ServerContext& context, std::string call,

@@ -103,6 +103,10 @@ Result<void> survey(Gateway& gateway, const SurveyRequest& request, SurveyReply&
 }  // namespace
 
 grpc::Status ControlService::Survey(grpc::ServerContext* context, const SurveyRequest* request, SurveyReply* reply) {
+  if (request->subject() == SurveyRequest::REQUESTS) {
+    const Result<void> found = put_surveyed(search_requests(*context, request->requests()), reply->mutable_requests());
+    return found ? grpc::Status::OK : to_status(found.refusal());
+  }
   std::string call = __func__;
   if (request->subject() != SurveyRequest::TIME && SurveyRequest::Subject_IsValid(request->subject()))
     call += "?" + SurveyRequest::Subject_Name(request->subject());

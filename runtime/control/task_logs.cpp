@@ -1,6 +1,5 @@
 #include "runtime/control/task_logs.h"
 
-#include "events/views/event_targets.h"
 #include "runtime/api/streams/swarm_logs.h"
 
 namespace skein {
@@ -9,18 +8,11 @@ namespace {
 constexpr int kLinesMax = 256;  // a batch
 constexpr std::size_t kLineBatchBytes = 64 * 1024;
 
-Result<LogScope> scope_in(const View& view, const control::LogsRequest& request,
-                          const std::vector<std::string>& stack_services) {
-  if (!stack_services.empty()) return LogScope{stack_services.front(), "", {}, stack_services};
-  if (!request.stack().empty()) return Refusal{Errc::not_found, "nothing found in stack: " + request.stack()};
-  if (!request.task().empty()) {
-    const auto task = view.find_task(request.task());
-    if (!task) return task.refusal();
-    return LogScope{"", (*task)->id()};
-  }
-  const auto service = view.find_service(request.service());
-  if (!service) return service.refusal();
-  return LogScope{(*service)->id(), ""};
+Result<LogScope> scope_in(const View& view, const control::LogsRequest& request, const ServiceLineage& services) {
+  if (!services.newest.empty()) return LogScope{services.newest.front()->id(), "", {}, services.ids()};
+  const auto task = view.find_task(request.task());
+  if (!task) return task.refusal();
+  return LogScope{"", (*task)->id()};
 }
 
 LogQuery query_of(const control::LogsRequest& request) {
@@ -35,7 +27,8 @@ LogQuery query_of(const control::LogsRequest& request) {
 // Gathers lines; a batch is sent when it is full, or by flush().
 class LineBatcher final : public LogClient {
  public:
-  LineBatcher(Gateway& gateway, const LogSink& sink) : gateway_{gateway}, sink_{sink} {}
+  LineBatcher(Gateway& gateway, const ServiceLineage& services, const LogSink& sink)
+      : gateway_{gateway}, services_{services}, sink_{sink} {}
 
   bool take(const std::string& task_id, const LogLine& line) override {
     control::LogLine& out = *batch_.add_lines();
@@ -54,6 +47,8 @@ class LineBatcher final : public LogClient {
     named.set_service_id(of.service_id);
     named.set_slot(of.slot);
     named.set_node_id(of.node_id);
+    if (const auto known = services_.names.find(of.service_id); known != services_.names.end())
+      return named.set_service_name(known->second);
     gateway_.read([&](const View& view) {
       if (const ServicePtr service = view.service(of.service_id)) named.set_service_name(service->spec().name());
     });
@@ -75,6 +70,7 @@ class LineBatcher final : public LogClient {
   }
 
   Gateway& gateway_;
+  const ServiceLineage& services_;
   const LogSink& sink_;
   std::optional<control::LogSource> source_;  // of the next line
   control::LogBatch batch_;
@@ -84,25 +80,15 @@ class LineBatcher final : public LogClient {
 
 }  // namespace
 
-std::vector<std::string> services_of_stack(Gateway& gateway, const std::string& stack) {
-  std::vector<std::string> ids;
-  if (stack.empty() || !gateway.barrier()) return ids;
-  gateway.read([&](const View& view) {
-    for (const ServicePtr& service : view.services())
-      if (stack_in(service->spec().labels()) == stack) ids.push_back(service->id());
-  });
-  return ids;
-}
-
 Result<void> stream_task_logs(Gateway& gateway, const ContainerDirectory& containers,
-                              const control::LogsRequest& request, const std::vector<std::string>& stack_services,
+                              const control::LogsRequest& request, const ServiceLineage& services,
                               const LogSink& sink) {
   if (const auto filter = LineFilter::compile(request.grep()); !filter) return filter.refusal();
   Result<LogScope> scope = Refusal{Errc::fault, "cannot read the state"};
-  gateway.read([&](const View& view) { scope = scope_in(view, request, stack_services); });
+  gateway.read([&](const View& view) { scope = scope_in(view, request, services); });
   if (!scope) return scope.refusal();
   scope->grep = request.grep();
-  LineBatcher batcher{gateway, sink};
+  LineBatcher batcher{gateway, services, sink};
   read_swarm_logs(gateway, containers, *scope, query_of(request), batcher);
   batcher.flush();
   return {};

@@ -5,13 +5,11 @@
 // expression of `grep`. Threads: blocks the caller's.
 #pragma once
 #include <functional>
-#include <string>
-#include <string_view>
-#include <vector>
 
 #include "actors/ports/gateway.h"
 #include "events/proto/control.pb.h"
 #include "runtime/containers/container_directory.h"
+#include "runtime/history/service_lineage.h"
 
 namespace skein {
 
@@ -20,11 +18,8 @@ struct LogSink {
   std::function<bool()> gone;
 };
 
-std::vector<std::string> services_of_stack(Gateway& gateway, const std::string& stack);  // their ids
-
-// `stack_services`: those of request.stack().
+// `services`: those of request.stack() or request.service(); none for a task.
 Result<void> stream_task_logs(Gateway& gateway, const ContainerDirectory& containers,
-                              const control::LogsRequest& request, const std::vector<std::string>& stack_services,
-                              const LogSink& sink);
+                              const control::LogsRequest& request, const ServiceLineage& services, const LogSink& sink);
 
 }  // namespace skein

@@ -75,6 +75,12 @@ std::map<std::string, RouteTraffic> parse_backends(std::string_view answer) {
   return backends;
 }
 
+std::uint64_t parse_dropped_lines(std::string_view answer) {
+  constexpr std::string_view kName = "\nDroppedLogs: ";
+  const std::size_t at = answer.find(kName);
+  return at == answer.npos ? 0 : leading_number<std::uint64_t>(answer.substr(at + kName.size()));
+}
+
 std::vector<TaskTraffic> TrafficMeter::increments(const std::string& backend, const std::vector<ServerCounters>& now) {
   const bool is_first = !last_.contains(backend);
   auto before = std::exchange(last_[backend], {});

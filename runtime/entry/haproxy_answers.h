@@ -1,4 +1,4 @@
-// Reads what HAProxy answers to `show proc` and `show stat`, and turns its counters into increments. Pure.
+// Reads what HAProxy answers to `show proc`, `stat` and `info`, and turns its counters into increments. Pure.
 #pragma once
 #include <cstdint>
 #include <map>
@@ -31,6 +31,9 @@ std::vector<ServerCounters> parse_servers(std::string_view answer);  // without 
 
 // What each backend has answered since its worker began, by the backend's name. The keys are not set.
 std::map<std::string, RouteTraffic> parse_backends(std::string_view answer);
+
+// From `show info`: the lines that the worker could not write to the pipe.
+std::uint64_t parse_dropped_lines(std::string_view answer);
 
 class TrafficMeter {
  public:

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "events/base/route_port.h"
+#include "runtime/entry/request_line.h"
 #include "runtime/entry/route_options.h"
 
 namespace skein::entry {
@@ -91,7 +92,7 @@ std::string page_file(std::size_t number) { return fmt::format("load/{}.html", b
 // only for the hosts that need it (certificate_line).
 std::string bind_lines(bool has_ipv6) {
   std::string text;
-  for (int fd = kFirstSocket; fd < kFirstSocket + (has_ipv6 ? 4 : 2); fd += 2) {
+  for (int fd = kFirstSocket; fd < kFirstSocket + web_socket_count(has_ipv6); fd += 2) {
     const std::string tls =
         fmt::format("  bind fd@{} name https ssl crt-list {} strict-sni", fd + 1, path_of(kCertificateList));
     text += fmt::format(
@@ -171,6 +172,7 @@ std::string routing_rules() {
 
 std::string backend_section(std::size_t number, const EntryRoute& route, std::uint64_t hold_port) {
   std::string text = fmt::format("backend {}\n", backend_name(number));
+  text += logged_fields_rule(route.spec());
   text += backend_option_rules(route.page().empty() ? "" : path_of(page_file(number)));
   if (!route.users().empty()) text += fmt::format(kPasswordPart, backend_name(number), kTooManyGuesses);
   text += fmt::format("  server {} 127.0.0.1:{} backup pool-max-conn 0 send-proxy-v2 proxy-v2-options unique-id\n",
@@ -220,8 +222,9 @@ std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool
   config = kGlobalPart;
   config.insert(config.find("  balance"), fmt::format("  source {}\n", content.own_address));
   for (const char* name : {"http", "https"}) config += fmt::format(kSuccessorPart, name, kFolderPath);
-  config += "frontend entry\n" + bind_lines(has_ipv6) + client_rules(content.settings) +
-            fixed_answers(content.settings) + routing_rules() + held_frontend(hold_port);
+  config += "frontend entry\n" + bind_lines(has_ipv6) + request_log_rules(kFirstSocket + web_socket_count(has_ipv6)) +
+            client_rules(content.settings) + fixed_answers(content.settings) + routing_rules() +
+            held_frontend(hold_port);
   for (const auto& [key, backend] : content.backends) {
     config += backend_section(backend.number, backend.route, hold_port);
     for (const auto& [place, value] : map_entries(backend_name(backend.number), backend.route))

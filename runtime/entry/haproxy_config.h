@@ -15,7 +15,8 @@ namespace skein::entry {
 
 // HAProxy inherits its folder as this descriptor, because its user cannot enter the folders above it.
 inline constexpr std::string_view kFolderPath = "/proc/self/fd/3/";
-inline constexpr int kFirstSocket = 4;  // HTTP, HTTPS; then both for IPv6
+inline constexpr int kFirstSocket = 4;  // HTTP, HTTPS; then both for IPv6; then the pipe for requests
+inline int web_socket_count(bool has_ipv6) { return has_ipv6 ? 4 : 2; }
 inline constexpr const char* kConfigFile = "haproxy.cfg";
 inline constexpr const char* kMapFile = "routes.map";
 inline constexpr const char* kCertificateList = "load/certificates.list";

@@ -8,6 +8,7 @@
 #include <pwd.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -34,10 +35,12 @@ constexpr std::chrono::seconds kLoadTime{30};
 constexpr int kEndTime_ms = 3000;
 constexpr timeval kAnswerTime{5, 0};
 constexpr off_t kLogBytesMax = 1 << 20;
+constexpr int kRequestPipeBytes = 16 << 20, kPipeBytesOfUsers = 1 << 20;  // more needs CAP_SYS_RESOURCE
 constexpr std::size_t kAccountBytes = 4096;
 constexpr uid_t kNobody = 65534;
 constexpr const char* kLogFile = "/haproxy.log";
 constexpr const char* kProcessFile = "/process";
+constexpr const char* kRequestPipe = "/requests";
 
 Refusal failure(const std::string& what) { return {Errc::fault, what + ": " + std::generic_category().message(errno)}; }
 
@@ -87,6 +90,16 @@ Result<std::vector<UniqueFd>> web_sockets() {
   return sockets;
 }
 
+// Copies of those that a running master has.
+Result<std::vector<UniqueFd>> web_sockets_of(const ProcessName& master, bool has_ipv6) {
+  const UniqueFd process = open_process(master);
+  std::vector<UniqueFd> sockets;
+  for (int fd = kFirstSocket; fd < kFirstSocket + web_socket_count(has_ipv6); ++fd)
+    if (!sockets.emplace_back(static_cast<int>(::syscall(SYS_pidfd_getfd, process.get(), fd, 0))))
+      return failure("cannot take the sockets of haproxy");
+  return sockets;
+}
+
 bool make_folder(const std::string& path, uid_t user, gid_t group) {
   return (::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST) && ::chown(path.c_str(), user, group) == 0 &&
          ::chmod(path.c_str(), 0750) == 0;
@@ -110,7 +123,8 @@ bool await_end(const ProcessName& process) {
 
 HaproxyProcess::HaproxyProcess(std::string exec_root, const Gate& gate)
     : exec_root_{std::move(exec_root)}, folder_{exec_root_ + "/entry"}, gate_{gate} {
-  std::istringstream{read_text(folder_ + kProcessFile)} >> master_.pid >> master_.start_time >> has_ipv6_;
+  std::istringstream{read_text(folder_ + kProcessFile)} >> master_.pid >> master_.start_time >> has_ipv6_ >>
+      logs_requests_ >> former_.pid >> former_.start_time;
 }
 
 // ---- commands ------------------------------------------------------------------------------------------------------
@@ -155,6 +169,14 @@ void HaproxyProcess::limit_log() const {
   struct stat log = {};
   if (::stat((folder_ + kLogFile).c_str(), &log) == 0 && log.st_size > kLogBytesMax)
     std::ignore = ::truncate((folder_ + kLogFile).c_str(), 0);
+}
+
+// Open for writing, too, so that the pipe has no end.
+UniqueFd HaproxyProcess::open_requests() const {
+  UniqueFd pipe{::open((folder_ + kRequestPipe).c_str(), O_RDWR | O_NONBLOCK | O_CLOEXEC)};
+  if (pipe && ::fcntl(pipe.get(), F_SETPIPE_SZ, kRequestPipeBytes) < 0)
+    ::fcntl(pipe.get(), F_SETPIPE_SZ, kPipeBytesOfUsers);
+  return pipe;
 }
 
 // ---- starting and reloading ----------------------------------------------------------------------------------------
@@ -206,7 +228,10 @@ Result<void> HaproxyProcess::start(const ProxyContent& content, int network_name
   const auto [user, group] = proxy_account();
   if (!make_folder(folder_, 0, group) || !make_folder(folder_ + "/run", user, group))
     return failure("cannot make " + folder_);
-  const Result<std::vector<UniqueFd>> sockets = web_sockets();
+  ::mkfifo((folder_ + kRequestPipe).c_str(), 0600);
+  const UniqueFd requests = open_requests();
+  if (!requests) return failure("cannot make " + folder_ + kRequestPipe);
+  const Result<std::vector<UniqueFd>> sockets = master_.alive() ? web_sockets_of(master_, has_ipv6_) : web_sockets();
   if (!sockets) return sockets.refusal();
   has_ipv6_ = sockets->size() > 2;
   if (Result<void> written = write_files(content, group, 0); !written) return written;
@@ -231,12 +256,17 @@ Result<void> HaproxyProcess::start(const ProxyContent& content, int network_name
   spec.network_namespace = network_namespace;
   spec.passed_fds = {folder.get()};
   for (const UniqueFd& socket : *sockets) spec.passed_fds.push_back(socket.get());
+  spec.passed_fds.push_back(requests.get());
+  if (master_.alive()) former_ = master_;
+  ::unlink((folder_ + "/run/master").c_str());  // else the former master would answer for the new one
   const Result<pid_t> pid = spawn(spec);
   if (!pid) return pid.refusal();
   master_ = name_process(*pid);
   master_.pid = *pid;
   is_child_ = true;
-  const std::string noted = fmt::format("{} {} {:d}\n", master_.pid, master_.start_time, has_ipv6_);
+  logs_requests_ = true;
+  const std::string noted =
+      fmt::format("{} {} {:d} 1 {} {}\n", master_.pid, master_.start_time, has_ipv6_, former_.pid, former_.start_time);
   Result<void> started = replace_file(folder_ + kProcessFile, noted, Flush::none);
   if (started) started = await_worker(std::nullopt);
   if (!started && !gate_.is_closed()) terminate();
@@ -264,7 +294,8 @@ Result<void> HaproxyProcess::load(const ProxyContent& content) {
   const bool runs = master_.alive() && is_in_namespace(master_, space.get()) && answers();
   if (gate_.is_closed()) return Refusal{Errc::unavailable, "the daemon is stopping"};
   if (!runs) terminate();
-  Result<void> loaded = runs ? reload(content) : start(content, space.get());
+  Result<void> loaded = runs && logs_requests_ ? reload(content) : start(content, space.get());
+  if (loaded) signal_process(former_, SIGUSR1);             // it ends with its last connection
   if (!gate_.is_closed()) discard_path(folder_ + "/load");  // else it may still be read
   return loaded;
 }
@@ -273,6 +304,7 @@ Result<void> HaproxyProcess::load(const ProxyContent& content) {
 
 // The workers are in the master's process group, and would keep the ports if only the master was killed.
 void HaproxyProcess::terminate() {
+  if (signal_process(former_, SIGTERM)) await_end(former_);
   const bool runs = signal_process(master_, SIGTERM);
   const bool hangs = runs && !await_end(master_);
   if (hangs || is_child_) ::kill(-master_.pid, SIGKILL);

@@ -8,6 +8,7 @@
 #include <string>
 
 #include "events/base/result.h"
+#include "events/base/unique_fd.h"
 #include "runtime/entry/haproxy_answers.h"
 #include "runtime/entry/haproxy_config.h"
 #include "runtime/system/gate.h"
@@ -31,6 +32,7 @@ class HaproxyProcess {
   Result<std::string> ask(std::uint64_t worker, const std::string& command) const;
   void kill_if_silent(std::uint64_t replaced_worker) const;
   void limit_log() const;
+  UniqueFd open_requests() const;  // the pipe to which it writes a line for each request
 
  private:
   Result<std::string> ask_master(const std::string& command) const;
@@ -46,6 +48,9 @@ class HaproxyProcess {
   std::string folder_;
   const Gate& gate_;
   ProcessName master_;
+  // A reload cannot pass a descriptor. So a master without the pipe hands its sockets on, and becomes this.
+  ProcessName former_;
+  bool logs_requests_ = false;
   bool is_child_ = false;
   bool has_ipv6_ = false;
 };

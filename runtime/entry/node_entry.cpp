@@ -39,6 +39,7 @@ void NodeEntry::report_to(Report report) {
 void NodeEntry::apply(std::shared_ptr<const RouteChanges> changes) {
   owner_.post([this, changes = std::move(changes)] {
     plan_.add(*changes);
+    requests_.follow(changes);
     probes_.follow(*changes);
     for (const EntryRoute& route : changes->routes())  // former tasks may have failed the requests so far
       if (const auto known = plan_.content().backends.find(route.key()); known != plan_.content().backends.end())
@@ -59,6 +60,7 @@ void NodeEntry::clear() {
     is_loaded_ = false;
     ++timer_;
     haproxy_.end();
+    requests_.clear();
   });
 }
 
@@ -131,9 +133,12 @@ Result<void> NodeEntry::load() {
   }
   watch_master();
   is_loaded_ = static_cast<bool>(loaded);
-  if (loaded) meter_.restart();
-  if (loaded) backends_.clear();
-  if (loaded && silent_worker_ != 0) haproxy_.kill_if_silent(std::exchange(silent_worker_, 0));
+  if (!loaded) return loaded;
+  meter_.restart();
+  backends_.clear();
+  dropped_lines_ = 0;
+  requests_.read_from(haproxy_.open_requests());
+  if (silent_worker_ != 0) haproxy_.kill_if_silent(std::exchange(silent_worker_, 0));
   return loaded;
 }
 
@@ -195,6 +200,7 @@ void NodeEntry::count_routes(const Workers& workers, RouteReport& report) {
   next_count_ = std::chrono::steady_clock::now() + kCountPoll * 9 / 10;
   const Result<std::string> answer = haproxy_.ask(workers.current, "show stat -1 2 -1");
   const auto before = std::exchange(backends_, parse_backends(answer ? *answer : ""));
+  const std::map<std::string, RequestFigures> timed = requests_.take_unreported();
   has_requests_ = false;
   for (const auto& [key, backend] : plan_.content().backends) {
     const std::string name = backend_name(backend.number);
@@ -207,7 +213,13 @@ void NodeEntry::count_routes(const Workers& workers, RouteReport& report) {
     traffic.set_key(key);
     traffic.set_requests(is->second.requests() - was->second.requests());
     traffic.set_failed(is->second.failed() - std::min(is->second.failed(), was->second.failed()));
+    if (const auto figures = timed.find(key); figures != timed.end())
+      *traffic.mutable_times() = figures->second.times();
   }
+  if (!has_requests_ && timed.empty()) return;
+  const Result<std::string> info = haproxy_.ask(workers.current, "show info");
+  if (const std::uint64_t dropped = parse_dropped_lines(info ? *info : ""); dropped > dropped_lines_)
+    requests_.note_lost(dropped - std::exchange(dropped_lines_, dropped));
 }
 
 std::string NodeEntry::problem() const {
@@ -229,6 +241,7 @@ void NodeEntry::look() {
   }
   if (plan_.content().backends.empty() && (report.busy().empty() || !is_loaded_) && plan_.is_whole()) {
     if (haproxy_.master().pid != 0) haproxy_.end();
+    if (is_loaded_) requests_.read_from({});
     is_loaded_ = false;
     report.clear_busy();
   }

@@ -14,6 +14,7 @@
 #include "runtime/entry/haproxy_process.h"
 #include "runtime/entry/port_probes.h"
 #include "runtime/entry/proxy_plan.h"
+#include "runtime/entry/request_log.h"
 #include "runtime/system/watcher.h"
 #include "runtime/system/work_pool.h"
 
@@ -21,7 +22,8 @@ namespace skein::entry {
 
 class NodeEntry final : public EntryProxy {
  public:
-  explicit NodeEntry(const std::string& exec_root) : haproxy_{exec_root, gate_} {}
+  // `requests` outlives it.
+  NodeEntry(const std::string& exec_root, RequestLog& requests) : haproxy_{exec_root, gate_}, requests_{requests} {}
   ~NodeEntry() override;
   NodeEntry(const NodeEntry&) = delete;
   NodeEntry& operator=(const NodeEntry&) = delete;
@@ -48,6 +50,8 @@ class NodeEntry final : public EntryProxy {
 
   Gate gate_;
   HaproxyProcess haproxy_;
+  RequestLog& requests_;
+  std::uint64_t dropped_lines_ = 0;  // of the current worker, at the last count
   ProxyPlan plan_;
   TrafficMeter meter_;
   std::map<std::string, RouteTraffic> backends_;  // their counters at the last look; one that is missing begins anew

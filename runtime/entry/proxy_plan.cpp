@@ -15,7 +15,7 @@ constexpr std::size_t kSpareBackendsMin = 64;
 constexpr std::size_t kCommandsMax = 2000;  // a reload is quicker than more
 
 bool has_same_files(const EntryRoute& a, const EntryRoute& b) {
-  return a.page() == b.page() &&
+  return a.page() == b.page() && std::ranges::equal(a.spec().logged(), b.spec().logged()) &&
          std::ranges::equal(a.users(), b.users(), [](const RouteUser& x, const RouteUser& y) { return same(x, y); });
 }
 

@@ -40,6 +40,7 @@
 #include "runtime/node/api_sockets.h"
 #include "runtime/node/config/container_settings.h"
 #include "runtime/node/config/reloadable.h"
+#include "runtime/node/config/request_budget.h"
 #include "runtime/node/daemon_files.h"
 #include "runtime/node/daemon_log.h"
 #include "runtime/node/daemon_networks.h"
@@ -54,6 +55,7 @@
 #include "runtime/node/reader_port.h"
 #include "runtime/node/root_lock.h"
 #include "runtime/node/tunnel_key.h"
+#include "runtime/node/usage/node_usage.h"
 #include "runtime/node/usage/usage_sampler.h"
 #include "runtime/swarm/node_file.h"
 #include "runtime/swarm/swarm_node.h"
@@ -97,6 +99,7 @@ class Daemon {
   SystemClock clock_;
   SystemRng rng_;
   std::shared_ptr<Attempts> attempts_;
+  std::unique_ptr<entry::RequestLog> requests_;
   std::unique_ptr<entry::NodeEntry> entry_;  // outlives the actors
   std::unique_ptr<NodeActors> actors_;
   std::unique_ptr<ImageStore> images_;
@@ -241,7 +244,8 @@ Result<void> Daemon::open_components() {
                                                                  .attempts = attempts_});
   if (!images) return images.refusal();
   images_ = std::move(*images);
-  entry_ = std::make_unique<entry::NodeEntry>(config_.exec_root);
+  requests_ = std::make_unique<entry::RequestLog>(config_.data_root + "/requests", *request_budget(config_), clock_);
+  entry_ = std::make_unique<entry::NodeEntry>(config_.exec_root, *requests_);
   actors_ = std::make_unique<NodeActors>();
   if (Result<void> opened = open_executor(facts); !opened) return opened;
   facts.cgroups = read_cgroup_support(config_.cgroup_parent);  // REQUIRES the parent, which the executor has made
@@ -268,7 +272,7 @@ Result<void> Daemon::open_components() {
     if (NodeNotices* const notices = notices_) notices->erase_values(service_id);
   };
   parts.tunnel_key = [this] { return place_tunnel_key(config_); };
-  parts.usage = std::bind_front(&UsageSampler::ask, sampler_.get());
+  parts.usage = std::bind_front(ask_node_usage, std::ref(*sampler_), std::ref(*requests_));
   Result<std::unique_ptr<SwarmNode>> node = SwarmNode::open(std::move(parts), std::move(*found));
   if (!node) return node.refusal();
   node_ = std::move(*node);
@@ -299,8 +303,8 @@ Result<void> Daemon::open_sockets() {
   stream_api_ = std::make_unique<StreamApi>(StreamApi::Options{[this] { return node_->gateway(); }, clock_});
   console_ = std::make_unique<Console>(Console::Options{
       [this] { return node_->gateway(); }, [this] { return node_->audit(); }, api_->answer(), api_->context()});
-  local_console_ = std::make_unique<LocalConsole>(
-      *console_, rng_, std::bind_front(&ListenerGuard::for_own_login, listener_guard_.get()));
+  local_console_ =
+      std::make_unique<LocalConsole>(*console_, std::bind_front(&ListenerGuard::for_own_login, listener_guard_.get()));
   stream_api_->add_to(api_->router());
   local_console_->add_to(api_->router());
   control_tunnel_.add_to(api_->router());
@@ -351,8 +355,9 @@ Result<void> Daemon::serve_readers() {
   Result<ReaderPort> metrics = open_reader_port(config_, AccessToken::METRICS);
   if (!metrics) return metrics.refusal();
   metrics_port_ = *std::move(metrics);
-  metrics_port_.serve(*listener_guard_,
-                      [this](Request& request) { return answer_metrics(request, node_->gateway().get(), *sampler_); });
+  metrics_port_.serve(*listener_guard_, [this](Request& request) {
+    return answer_metrics(request, node_->gateway().get(), *sampler_, *requests_);
+  });
   Result<ReaderPort> console = open_reader_port(config_, AccessToken::CONSOLE);
   if (!console) return console.refusal();
   console_port_ = *std::move(console);
@@ -417,6 +422,7 @@ void Daemon::stop() {
   if (control_) control_->stop();
   metrics_port_.stop();
   if (sampler_) sampler_->stop();
+  if (requests_) requests_->end_answers();
   console_port_.stop();
   if (served_catalog_ != nullptr) served_catalog_->end_answers();
   catalog_port_.stop();

@@ -52,10 +52,12 @@ struct DaemonConfig {
   int failure_lines = 10;                              // of a failed task's output that the log keeps
   std::string log_driver = "json-file";                // of containers that name none
   std::vector<std::string> log_opts;                   // key=value, of that driver
-  std::string output_keep_size = "256MiB";             // for the output of tasks whose containers are removed
-  std::string output_keep_age = "7d";                  // likewise
-  std::string balancer;                                // ipvs or nftables; empty: as the kernel allows
-  std::string advertise_addr;                          // address or interface, of a swarm that names none
+  std::string requests_keep_size = "256MiB";           // for the requests that an entry node has served
+  std::string requests_keep_age = "7d";
+  std::string output_keep_size = "256MiB";  // for the output of tasks whose containers are removed
+  std::string output_keep_age = "7d";       // likewise
+  std::string balancer;                     // ipvs or nftables; empty: as the kernel allows
+  std::string advertise_addr;               // address or interface, of a swarm that names none
 
   std::vector<std::string> registry_mirrors;  // http(s)://HOST[:PORT][/PATH], of Docker Hub
   int downloads_max = 3;                      // layers of one pull at a time

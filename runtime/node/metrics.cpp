@@ -9,6 +9,7 @@
 #include "events/domain/task_state.h"
 #include "runtime/node/certificate_metrics.h"
 #include "runtime/node/usage/cluster_metrics.h"
+#include "runtime/node/usage/request_metrics.h"
 #include "runtime/node/usage/usage_metrics.h"
 #include "runtime/node/volume_metrics.h"
 #include "runtime/query/spec_owners.h"
@@ -85,10 +86,12 @@ std::string metrics_text(Gateway* gateway) {
   return out + volume_metrics_text(survey_volumes(*gateway, clock.now()));
 }
 
-Response answer_metrics(Request& request, Gateway* gateway, UsageSampler& sampler) {
+Response answer_metrics(Request& request, Gateway* gateway, UsageSampler& sampler, entry::RequestLog& requests) {
   Router router;
-  router.add(kMetricsOperation, [gateway, &sampler](const Request&) {
-    return plain_response(200, metrics_text(gateway) + usage_metrics_text(*sampler.sample(), sampler.data_root()),
+  router.add(kMetricsOperation, [gateway, &sampler, &requests](const Request&) {
+    return plain_response(200,
+                          metrics_text(gateway) + usage_metrics_text(*sampler.sample(), sampler.data_root()) +
+                              request_metrics_text(requests.totals()),
                           "text/plain; version=0.0.4");
   });
   return router.answer(request);

@@ -11,11 +11,14 @@
 namespace skein {
 
 class UsageSampler;
+namespace entry {
+class RequestLog;
+}
 
 inline constexpr Operation kMetricsOperation{"GET", "/metrics", "metrics", Effect::quiet};
 
 std::string metrics_text(Gateway* gateway);  // nullptr: not in a swarm
 // GET /metrics; 404 for anything else.
-Response answer_metrics(Request& request, Gateway* gateway, UsageSampler& sampler);
+Response answer_metrics(Request& request, Gateway* gateway, UsageSampler& sampler, entry::RequestLog& requests);
 
 }  // namespace skein

@@ -25,7 +25,8 @@ std::vector<ListenedOperation> all_operations() {
   };
   add("api", EngineApi::operations());
   add("api", StreamApi::operations());
-  add("api", std::array{LocalConsole::kOperation, ControlTunnel::kOperation});
+  add("api", LocalConsole::kOperations);
+  add("api", std::array{ControlTunnel::kOperation});
   add("control", control_operations());
   add("console", Console::operations());
   add("metrics", std::array{kMetricsOperation});

@@ -2,34 +2,15 @@
 
 #include <algorithm>
 #include <map>
-#include <memory>
 #include <utility>
 #include <vector>
 
+#include "events/domain/request_figures.h"
+#include "events/domain/spec/route_labels.h"
 #include "events/domain/usage_steps.h"
 
 namespace skein {
 namespace {
-
-constexpr std::size_t kUsageAnswerBytesMax = std::size_t{4} << 20U;
-
-// What a node says is bounded, since it may be any worker.
-Result<NodeUsage> read_node_usage(LogInflow& inflow, std::chrono::steady_clock::time_point deadline) {
-  std::string bytes;
-  for (bool has_ended = false; !has_ended;) {
-    const auto left = std::chrono::ceil<std::chrono::milliseconds>(deadline - std::chrono::steady_clock::now());
-    const auto lines = inflow.next(std::max(left, std::chrono::milliseconds{0}));
-    if (!lines) return Refusal{Errc::unavailable, "it did not answer in time"};
-    if (!lines->error().empty()) return Refusal{Errc::unavailable, lines->error()};
-    for (const wire::TaskLogLine& line : lines->lines()) bytes += line.text();
-    has_ended = lines->end();
-    if (bytes.size() > kUsageAnswerBytesMax || (!has_ended && lines->lines().empty()))
-      return invalid("its answer is too long");
-  }
-  NodeUsage usage;
-  if (!usage.ParseFromString(bytes)) return invalid("its answer cannot be read");
-  return usage;
-}
 
 std::vector<NodePtr> nodes_for_usage(const View& view, const UsageRequest& request, std::string node_id) {
   if (const TaskPtr task = view.task(request.task_id()); task && node_id.empty()) {
@@ -41,12 +22,6 @@ std::vector<NodePtr> nodes_for_usage(const View& view, const UsageRequest& reque
   return {};
 }
 
-// Empty: it can be asked.
-std::string why_no_usage(const Node& node, bool has_leader) {
-  if (node.status().state() != NodeStatus::READY) return "it is down";
-  return has_leader ? "" : "the swarm has no leader";
-}
-
 void add_usage_points(const NodeUsage& usage, std::map<std::int64_t, UsagePoint>& sums) {
   for (const UsagePoint& point : usage.points()) {
     UsagePoint& sum = sums[point.at_ns()];
@@ -56,29 +31,67 @@ void add_usage_points(const NodeUsage& usage, std::map<std::int64_t, UsagePoint>
   }
 }
 
+// Adds up what the entry nodes have counted, for the routes that exist.
+class RouteSums {
+ public:
+  void add_routes_of(const Service& service) {
+    for (const RouteSpec& spec : route::routes_of(service.spec())) {
+      const std::string key = route::key_of(service.id(), spec);
+      RouteUsage& route = routes_[key];
+      route.set_key(key);
+      route.set_host_path(route::host_paths_of(spec).front());
+      route.set_service_id(service.id());
+      route.set_service_name(service.spec().name());
+      route.set_deployed_at_ns(std::max(service.created_at_ns(), service.update_status().started_at_ns()));
+    }
+  }
+  void add(const NodeUsage& usage) {
+    for (const RouteUsage& more : usage.routes())
+      if (const auto route = routes_.find(more.key()); route != routes_.end()) add_to(route->second, more);
+    for (const RequestPoint& more : usage.request_points()) {
+      points_[more.at_ns()].set_at_ns(more.at_ns());
+      add_to(points_[more.at_ns()], more);
+    }
+  }
+  void write_to(ClusterUsage& all) const {
+    for (const auto& [key, route] : routes_) *all.add_routes() = route;
+    std::ranges::sort(*all.mutable_routes(), {}, &RouteUsage::host_path);
+    for (const auto& [at_ns, point] : points_) *all.add_request_points() = point;
+  }
+
+ private:
+  template <class Part>
+  static void add_to(Part& sum, const Part& more) {
+    add_requests(*sum.mutable_figures(), more.figures());
+    sum.set_per_second(sum.per_second() + more.per_second());
+  }
+
+  std::map<std::string, RouteUsage> routes_;  // by key
+  std::map<std::int64_t, RequestPoint> points_;
+};
+
 }  // namespace
 
 ClusterUsage read_cluster_usage(Gateway& gateway, const UsageRequest& request, const std::string& node_id,
                                 std::chrono::milliseconds wait) {
   std::vector<NodePtr> nodes;
-  gateway.read([&](const View& view) { nodes = nodes_for_usage(view, request, node_id); });
+  RouteSums routes;
+  gateway.read([&](const View& view) {
+    nodes = nodes_for_usage(view, request, node_id);
+    if (!request.routes()) return;
+    for (const ServicePtr& service : view.services())
+      if (request.service_id().empty() || request.service_id() == service->id()) routes.add_routes_of(*service);
+  });
   std::ranges::stable_sort(nodes, {},
                            [](const NodePtr& node) -> const std::string& { return node->description().hostname(); });
-  const bool has_leader = !gateway.leader_id().empty();
-  wire::LogOrder order;
-  order.set_usage(request.SerializeAsString());
-  std::vector<std::unique_ptr<LogInflow>> answers;
-  for (const NodePtr& node : nodes) {
-    order.set_node_id(node->id());
-    answers.push_back(why_no_usage(*node, has_leader).empty() ? gateway.read_logs(order) : nullptr);
-  }
-  const auto deadline = std::chrono::steady_clock::now() + wait;
+  std::vector<UsageQuestion> questions;
+  for (const NodePtr& node : nodes) questions.push_back({node, request});
+  std::vector<Result<NodeUsage>> answers = ask_nodes_for_usage(gateway, questions, wait);
   ClusterUsage all;
   std::map<std::int64_t, UsagePoint> sums;
   for (std::size_t at = 0; at < nodes.size(); ++at) {
     const Node& node = *nodes[at];
-    Result<NodeUsage> usage = answers[at] ? read_node_usage(*answers[at], deadline)
-                                          : Result<NodeUsage>{invalid(why_no_usage(node, has_leader))};
+    Result<NodeUsage>& usage = answers[at];
     if (usage && request.node() && !usage->has_figures()) usage = invalid("it measures nothing");
     if (!usage) {
       SilentNode& silent = *all.add_silent();
@@ -88,12 +101,16 @@ ClusterUsage read_cluster_usage(Gateway& gateway, const UsageRequest& request, c
       continue;
     }
     add_usage_points(*usage, sums);
+    routes.add(*usage);
     NodeUsage& added = *all.add_nodes() = std::move(*usage);
     added.clear_points();
+    added.clear_routes();
+    added.clear_request_points();
     added.set_node_id(node.id());
     added.set_hostname(node.description().hostname());
   }
   for (const auto& [at_ns, sum] : sums) *all.add_points() = sum;
+  routes.write_to(all);
   if (request.span_ns() != 0) all.set_step_ns(usage::step_of_span(request.span_ns()));
   return all;
 }
@@ -112,6 +129,7 @@ Result<ClusterUsage> read_usage_of(Gateway& gateway, const std::string& service,
   UsageRequest request;
   request.set_node(true);
   request.set_tasks(true);
+  request.set_routes(true);
   request.set_span_ns(static_cast<std::int64_t>(seconds) * kSecondNs);
   if (*of_service) request.set_service_id((*of_service)->id());
   return read_cluster_usage(gateway, request, *of_node ? (*of_node)->id() : std::string{});

@@ -1,5 +1,5 @@
-// Asks the nodes of a swarm what they and their tasks consume. The questions go through the leader, like logs; this
-// node is asked in the same way. Nodes that are down or do not answer are named in the answer.
+// What the nodes of a swarm and their tasks consume, and the requests to its routes. Nodes that are down or do not
+// answer are named in the answer.
 //
 // Threads: any but an actor's; blocks until all nodes have answered, or for `wait`.
 #pragma once
@@ -7,17 +7,14 @@
 #include <map>
 #include <string>
 
-#include "actors/ports/gateway.h"
-#include "events/proto/usage.pb.h"
+#include "runtime/query/usage_answers.h"
 
 namespace skein {
-
-inline constexpr std::chrono::milliseconds kUsageWait{3000};
 
 // `node_id`: only this node; empty: all, or for a task that the cluster knows, its node.
 ClusterUsage read_cluster_usage(Gateway& gateway, const UsageRequest& request, const std::string& node_id = {},
                                 std::chrono::milliseconds wait = kUsageWait);
-// The figures of nodes and tasks, with a series of `seconds`. `service` and `node` as typed; empty: all.
+// The figures of nodes, tasks and routes, with a series of `seconds`. `service` and `node` as typed; empty: all.
 Result<ClusterUsage> read_usage_of(Gateway& gateway, const std::string& service, const std::string& node,
                                    std::uint64_t seconds);
 

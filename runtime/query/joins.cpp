@@ -55,7 +55,7 @@ std::string task_name_for_people(const View& view, const std::string& id) {
   if (!service) return {};
   const NodePtr node = view.node(task->node_id());
   const std::string place =
-      task->slot() != 0 ? std::to_string(task->slot()) : (node ? object_name(*node) : std::string{});
+      !service::is_global(service->spec()) ? std::to_string(task->slot()) : (node ? object_name(*node) : std::string{});
   return service->spec().name() + "." + place;
 }
 

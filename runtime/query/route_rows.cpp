@@ -17,6 +17,7 @@ std::vector<std::string> RouteRow::options() const {
   if (spec.strips_path()) words.emplace_back("strip-path");
   if (spec.h2c()) words.emplace_back("h2c");
   if (!spec.sticky_cookie().empty()) words.emplace_back("sticky");
+  if (spec.logs_nothing() || !spec.logged().empty()) words.emplace_back(spec.logs_nothing() ? "log=off" : "log");
   if (spec.timeout_ns() != 0) words.push_back("timeout=" + go_duration(spec.timeout_ns()));
   if (spec.idle_ns() != 0) words.push_back("idle-timeout=" + go_duration(spec.idle_ns()));
   return words;

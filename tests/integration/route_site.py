@@ -1,7 +1,8 @@
 """A server for the tasks behind routes. It runs with the machine's Python, which is mounted into the container.
 
-Port $PORT (80): every path answers the request as JSON. /slow/N waits N seconds first, /socket is a WebSocket that
-echoes. With $GRPC, port 50051 answers /site.Site/Echo. On SIGTERM it ends at once, without finishing its requests.
+Port $PORT (80): every path answers the request as JSON. /slow/N waits N seconds first, /status/N has that
+status, /socket is a WebSocket that echoes. With $GRPC, port 50051 answers /site.Site/Echo.
+On SIGTERM it ends at once, without finishing its requests.
 With $UDP, that port answers each datagram with the host name.
 """
 import base64
@@ -32,7 +33,7 @@ class Site(http.server.BaseHTTPRequestHandler):
                              "path": self.requestline.split()[1],
                              "version": os.environ.get("VERSION"), "body": len(body), "port": self.client_address[1],
                              "headers": [[key.lower(), value] for key, value in self.headers.items()]}).encode()
-        self.send_response(200)
+        self.send_response(int(self.path[len("/status/"):]) if self.path.startswith("/status/") else 200)
         self.send_header("Content-Length", str(len(answer)))
         self.end_headers()
         self.wfile.write(answer)

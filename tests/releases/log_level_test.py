@@ -11,7 +11,7 @@ from typing import Any
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "integration"))
 from lab import Daemon, Lab, binary, wait_until  # noqa: E402  pylint: disable=wrong-import-position
-from route_lab import proxy_pid, route_labels  # noqa: E402  pylint: disable=wrong-import-position
+from route_lab import Client, Load, create_site, proxy_pid, route_labels  # noqa: E402
 
 VOLUME = ("--mount", "type=volume,src=data,dst=/data")
 PREVIOUS, TOO_OLD = "236ebd86", "4ea57cb"  # 0.3 and 0.2
@@ -45,7 +45,7 @@ def lead_beside(new: Daemon, old: Daemon) -> None:
 
 class LogLevelTest(unittest.TestCase):
     def setUp(self) -> None:
-        lab = Lab()
+        self.lab = lab = Lab()
         self.addCleanup(lab.clean)
         self.first, self.second = lab.host(), lab.host()
         self.old = unpacked("skeind", self.first.home)
@@ -173,6 +173,23 @@ class LogLevelTest(unittest.TestCase):
         wait_until(lambda: self.first.skein("route", "nodes").count("serving") == 2, self.first.log)
         self.assertEqual(self.first.get("/nodes/" + self.second.name)["Spec"]["Labels"], {"skein.entry": "upgraded"})
         self.assertEqual(proxy_pid(self.second), proxy)
+
+    def test_an_upgraded_entry_node_stores_requests_and_fails_none(self) -> None:
+        self.first.program = self.old
+        self.found()
+        client = Client(self.lab.outside())
+        create_site(self.first, "web", host="web.test", port=80, https="off")
+        client.wait_for(self.first, "web.test")
+        former = proxy_pid(self.first)
+        with Load(client, [self.first], "web.test") as load:
+            load.wait_for_more()
+            self.start_as(self.first, None)
+            wait_until(lambda: "POST http://web.test/slow/0.5" in self.first.skein("route", "logs", status=None),
+                       self.first.log)
+            load.wait_for_more()
+        self.assertEqual(load.failures, [])
+        stat = pathlib.Path(f"/proc/{former}/cmdline")
+        wait_until(lambda: not stat.exists() or not stat.read_bytes(), "the former proxy has ended")
 
     def test_settings_and_images_become_safe_with_the_last_manager_and_no_task_restarts(self) -> None:
         def upgrade(host: Any, program: str | None) -> None:

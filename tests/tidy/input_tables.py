@@ -23,6 +23,7 @@ RECURSION: Dict[str, Dict[str, str]] = {
     "actors/plan/placement/place_tree.cpp": {"next": "kSpreadLevelsMax"},
     "actors/plan/placement/spread_counts.cpp": dict.fromkeys(("add", "take_from_fullest", "add_crowded"),
                                                              "kSpreadLevelsMax"),
+    "runtime/entry/request_log.cpp": {"expire_later": "it calls itself only from a timer"},
     "runtime/history/why_narrator.cpp": {"clause room_clause": "kCausesDeep"},
     "actors/plan/service/task_progress.cpp": {"resume end": "end() sets a phase in which resume() does not call it"},
     "runtime/wire/handshake_queue.cpp": {"start_some": "each round is a new job of the pool"},

@@ -101,7 +101,7 @@ INCLUDE_TABLE = [
     ([CLI], CLI_BASE + CLI_TOOLS + [CLI + "/commands", "events/views", "runtime/event_stream", "runtime/proof"]),
     ([CLI + "/commands"], CLI_BASE + CLI_TOOLS + [
         "actors/plan/node", "events/proof", "events/views", "runtime/event_stream", "runtime/images", "runtime/proof",
-        "runtime/history", "runtime/query", "runtime/volumes/backup"]),
+        "runtime/history", "runtime/http", "runtime/query", "runtime/volumes/backup"]),
     ([CLI + "/client"], CLI_BASE + IMAGES + ["events/views", "runtime/containers/files", "runtime/event_stream",
                                              "runtime/grpc", "runtime/history", "runtime/query"]),
     ([CLI + "/flags"], CLI_BASE + ["runtime/images"]),

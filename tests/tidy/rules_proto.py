@@ -65,7 +65,7 @@ def _golden(tree):
     for line, text in enumerate(tree.lines(GOLDEN), 1):
         if text:
             message, number, kind, name = text.split(" ")
-            if kind.startswith(("repeated_", "optional_")):
+            if kind.startswith(("repeated_", "optional_", "map<")):
                 kind = kind.replace("_", " ", 1)
             found[message, int(number)] = (line, kind, name)
     return found

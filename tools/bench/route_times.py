@@ -2,6 +2,7 @@
 """Measures routes with real daemons in network namespaces.
 
 usage: SKEIN_BUILD_DIR=build route_times.py requests [TRAEFIK]   wrk through a route, a plain HAProxy and Traefik
+       SKEIN_BUILD_DIR=build route_times.py log SKEIND           the same beside a daemon without a request log
        SKEIN_BUILD_DIR=build route_times.py change ROUTES...     from a command until three nodes answer by HTTPS
 """
 import contextlib
@@ -16,7 +17,7 @@ import time
 from typing import Iterator
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "tests", "integration"))
-from lab import Daemon, Lab, wait_until  # noqa: E402
+from lab import Daemon, Lab, binary, wait_until  # noqa: E402
 from route_lab import Client, create_site, make_entry_nodes  # noqa: E402
 
 ROUNDS = 5
@@ -51,20 +52,46 @@ def peer(node: Daemon, port: int, space: str, *command: str) -> Iterator[None]:
             process.terminate()
 
 
-def rate(client: Client, node: Daemon, port: int) -> float:
+def rate(client: Client, node: Daemon, port: int, seconds: int = 4) -> float:
     wait_until(lambda: node.curl("-H", "Host: site.test", "127.0.0.1:%d" % port)[1] == "hello", "port %d" % port)
-    printed = subprocess.run(["nsenter", "--net=/run/netns/" + client.netns, "wrk", "-t1", "-c64", "-d4s", "-H",
-                              "Host: site.test", "http://%s:%d/" % (node.address, port)],
+    printed = subprocess.run(["nsenter", "--net=/run/netns/" + client.netns, "wrk", "-t1", "-c64", f"-d{seconds}s",
+                              "-H", "Host: site.test", "http://%s:%d/" % (node.address, port)],
                              check=True, capture_output=True, text=True).stdout
     assert "Non-2xx" not in printed and "errors" not in printed, printed
     return float(re.findall(r"Requests/sec: *(\S+)", printed)[0])
 
 
+def create_fast_site(node: Daemon) -> None:
+    create_site(node, "site", "--replicas", "2", "--mount", "type=bind,src=%s,dst=/cfg" % write(node, "task.cfg", TASK),
+                "--entrypoint", "/usr/sbin/haproxy -f /cfg", host="site.test", port=80, https="off")
+
+
+def log_cost(lab: Lab, other: str) -> None:
+    client = Client(lab.outside())
+    logs, plain = lab.host(), lab.host()
+    plain.program = other
+    for node in (logs, plain):
+        node.start().docker("swarm", "init", "--advertise-addr", node.address)
+        node.docker("load", "-i", binary("whoami.tar"))
+        create_fast_site(node)
+        node.wait_running("site", 2)
+    rounds = []
+    for number in range(4 * ROUNDS):
+        rates = {node: rate(client, node, 80, 2) for node in ((logs, plain) if number % 2 else (plain, logs))}
+        rounds.append((rates[logs], rates[plain], rates[logs] / rates[plain]))
+    quarters = statistics.quantiles(each[2] for each in rounds)
+    print("with the log %.0f, without %.0f requests a second; ratio %.3f" % tuple(map(statistics.median, zip(*rounds))),
+          "(quartiles %.3f and %.3f)" % (quarters[0], quarters[2]))
+    for words in (["--tail", "100"], ["--status", "5xx"]):
+        begun = time.monotonic()
+        logs.skein("route", "logs", *words)
+        print("route logs %s: %.0f ms" % (" ".join(words), 1000 * (time.monotonic() - begun)), logs.stderr.strip())
+
+
 def requests(lab: Lab, traefik: str) -> None:
     node, = lab.swarm()
     client = Client(lab.outside())
-    create_site(node, "site", "--replicas", "2", "--mount", "type=bind,src=%s,dst=/cfg" % write(node, "task.cfg", TASK),
-                "--entrypoint", "/usr/sbin/haproxy -f /cfg", host="site.test", port=80, https="off")
+    create_fast_site(node)
     attached = [task["NetworksAttachments"][0] for task in node.wait_running("site", 2)]
     addresses = [each["Addresses"][0].split("/")[0] for each in attached]
     space = "%s/netns/net-%s" % (node.exec_root, attached[0]["Network"]["ID"])
@@ -136,6 +163,8 @@ def main(words: list[str]) -> None:
     with Lab() as lab:
         if words[:1] == ["requests"]:
             requests(lab, "".join(words[1:]))
+        elif words[:1] == ["log"]:
+            log_cost(lab, words[1])
         elif words[:1] == ["change"]:
             change(lab, [int(word) for word in words[1:]])
         else:

@@ -16,7 +16,7 @@ namespace {
 std::string alarm_subject(const Problem& problem) {
   const std::string& code = problem.code();
   if (code == "node-down" || code == "manager-unreachable") return problem.object_id() + ":down";
-  if (code.starts_with("service-") || code == "route-errors" || code == "update-paused")
+  if (code.starts_with("service-") || code == "route-errors" || code == "route-slow" || code == "update-paused")
     return problem.object_id() + ":tasks";
   return problem.object_id() + ":" + code + (problem.detail().empty() ? "" : ":" + problem.detail());
 }

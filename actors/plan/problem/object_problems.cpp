@@ -1,6 +1,9 @@
 #include "actors/plan/problem/object_problems.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <optional>
 #include <string_view>
 #include <utility>
 
@@ -127,18 +130,31 @@ std::string last_change_before(const View& view, const Service& service, std::ui
          std::to_string(last->spec_version());
 }
 
-void add_request_problems(const View& view, const RouteErrors& errors, FoundProblems& found) {
-  const std::size_t dot = errors.key().find('.');
-  const ServicePtr service = view.service(errors.key().substr(0, dot));
-  if (!service) return;
-  const std::string what =
-      std::to_string(errors.failed()) + " of its last " + std::to_string(errors.requests()) + " requests have failed";
-  Problem problem = new_problem("route-errors", {"route", service->id(), service->spec().name()}, what,
-                                last_change_before(view, *service, errors.since_index()));
-  problem.set_detail(errors.key().substr(dot + 1));
-  problem.set_since_ns(errors.since_ns());
+// `Finding`: RouteErrors or SlowRoute. nullopt: the service is gone.
+template <class Finding>
+std::optional<Problem> request_problem(const View& view, const char* code, const Finding& finding, std::string what) {
+  const std::size_t dot = finding.key().find('.');
+  const ServicePtr service = view.service(finding.key().substr(0, dot));
+  if (!service) return std::nullopt;
+  Problem problem = new_problem(code, {"route", service->id(), service->spec().name()}, std::move(what),
+                                last_change_before(view, *service, finding.since_index()));
+  problem.set_detail(finding.key().substr(dot + 1));
+  problem.set_since_ns(finding.since_ns());
   problem.set_has_plain_why(true);
-  found.push_back(as_critical(std::move(problem), errors.is_outage()));
+  return problem;
+}
+
+void add_request_problems(const View& view, const RouteStatus& status, FoundProblems& found) {
+  for (const RouteErrors& errors : status.errors()) {
+    const auto what = fmt::format("{} of its last {} requests have failed", errors.failed(), errors.requests());
+    if (auto problem = request_problem(view, "route-errors", errors, what))
+      found.push_back(as_critical(*std::move(problem), errors.is_outage()));
+  }
+  for (const SlowRoute& slow : status.slow()) {
+    const auto what = fmt::format("{} of its last {} requests took over {} ms; 95 % used to take up to {} ms",
+                                  slow.slow(), slow.requests(), slow.limit_ms(), std::max(slow.usual_ms(), 1U));
+    if (auto problem = request_problem(view, "route-slow", slow, what)) found.push_back(*std::move(problem));
+  }
 }
 
 void add_receiver_problems(const View& view, FoundProblems& found) {
@@ -230,7 +246,7 @@ std::vector<Problem> find_surveyed_problems(const View& view, const ProblemSurve
   for (const ProblemSurvey::Warning& warning : survey.warnings) add_manager_warning(view, warning, found);
   add_volume_problems(view, survey.volumes, now, found);
   add_route_problems(view, survey.routes, found);
-  for (const RouteErrors& errors : survey.routes.errors()) add_request_problems(view, errors, found);
+  add_request_problems(view, survey.routes, found);
   add_receiver_problems(view, found);
   found.append_range(survey.paths.problems());
   add_certificate_problems(view, now, found);

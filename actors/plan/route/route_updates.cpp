@@ -171,6 +171,7 @@ EntryRoute RouteUpdates::entry_route(const RoutedService& known, const RouteSpec
   EntryRoute entry;
   entry.set_key(route::key_of(known.service->id(), route));
   *entry.mutable_spec() = route;
+  entry.set_service_name(spec.name());
   add_targets(known, entry);
   const auto lacks_ingress = [this](const auto& running) {
     const auto& [task, version] = running.second;

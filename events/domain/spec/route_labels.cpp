@@ -11,6 +11,7 @@
 #include "events/base/duration.h"
 #include "events/base/nearest_word.h"
 #include "events/base/text_encoding.h"
+#include "events/domain/entry_label.h"
 #include "events/domain/ip_prefix.h"
 #include "events/domain/network.h"
 #include "events/domain/service.h"
@@ -24,6 +25,7 @@ constexpr std::size_t kHostPartBytesMax = 63;
 constexpr std::size_t kPathBytesMax = 200;
 constexpr std::size_t kWordBytesMax = 64;
 constexpr std::size_t kQuotedBytesMax = 80;
+constexpr int kLoggedMax = 6;
 constexpr std::int64_t kTimeMin_ns = 1'000'000;
 constexpr std::int64_t kTimeMax_ns = std::int64_t{7} * 86'400 * 1'000'000'000;
 
@@ -169,6 +171,24 @@ Result<void> set_sticky(RouteSpec& route, const std::string& value) {
   return {};
 }
 
+Result<std::string> canonical_logged(const std::string& typed) {
+  if (typed.size() > kWordBytesMax || !consists_of(typed, "-_") || switch_in(typed))
+    return expected("off, or a list of the word query and names of headers", typed);
+  std::string name = lower_case(typed);
+  if (name == "authorization" || name == "proxy-authorization" || name == "cookie")
+    return Refusal{Errc::invalid, "must not name " + name + ", which contains credentials"};
+  return name;
+}
+
+Result<void> set_logged(RouteSpec& route, const std::string& value) {
+  route.set_logs_nothing(lower_case(value) == "off" || truth_of(value) == false);  // YAML reads `off` as false
+  if (route.logs_nothing()) return {};
+  Result<void> set = set_list(*route.mutable_logged(), value, canonical_logged);
+  if (set && route.logged_size() > kLoggedMax)
+    return Refusal{Errc::invalid, "has more than " + std::to_string(kLoggedMax) + " entries"};
+  return set;
+}
+
 struct RouteKey {
   std::string_view key;
   Result<void> (*set)(RouteSpec&, const std::string&);
@@ -180,6 +200,7 @@ constexpr std::array kRouteKeys{
     RouteKey{"host", set_hosts},
     RouteKey{"https", set_https},
     RouteKey{"idle-timeout", set_time<&RouteSpec::set_idle_ns, kTimeMin_ns>},
+    RouteKey{"log", set_logged},
     RouteKey{"maintenance", set_flag<&RouteSpec::set_maintenance>},
     RouteKey{"maintenance-page", set_file_name<&RouteSpec::mutable_maintenance_page>},
     RouteKey{"passwords", set_file_name<&RouteSpec::mutable_passwords>},
@@ -267,6 +288,12 @@ Result<void> check_misplaced(const ServiceSpec& spec, bool has_any) {
 
 std::string label_of(const RouteSpec& route, std::string_view key) {
   return std::string{kLabelPrefix} + (route.name().empty() ? "" : route.name() + ".") + std::string{key};
+}
+
+bool has_log_label(const ServiceSpec& spec) {
+  return std::ranges::any_of(spec.labels(), [](const Label& label) {
+    return label.key().starts_with(kLabelPrefix) && label.key().ends_with(".log");
+  });
 }
 
 bool has_routes(const ServiceSpec& spec) {

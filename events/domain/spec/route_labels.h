@@ -25,6 +25,7 @@ inline constexpr std::uint16_t kHttpsPort = 443;
 
 std::string label_of(const RouteSpec& route, std::string_view key);  // "skein.http.api.port"
 bool has_routes(const ServiceSpec& spec);                            // cheap: it has such a label
+bool has_log_label(const ServiceSpec& spec);                         // which the previous release would refuse
 // Its tasks are on the ingress network: it has routes, or publishes a port by the routing mesh.
 bool needs_ingress(const ServiceSpec& spec);
 // It has routes or published ports. Other services may be meant to run once, such as a migration.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "events/base/clock.h"
+#include "events/domain/request_figures.h"
 
 namespace skein {
 namespace {
@@ -15,6 +16,17 @@ Json with_usage(Json out, const UsageFigures& figures) {
   out["SentBytesPerSecond"] = figures.sent_bytes_per_second();
   out["ReadBytesPerSecond"] = figures.read_bytes_per_second();
   out["WrittenBytesPerSecond"] = figures.written_bytes_per_second();
+  return out;
+}
+
+Json with_requests(Json out, const RequestFigures& figures, double per_second) {
+  out["Requests"] = figures.requests();
+  out["RequestsPerSecond"] = per_second;
+  out["Status4xx"] = figures.rejected();
+  out["Status5xx"] = figures.failed();
+  out["P50Ms"] = percentile_ms(figures, 0.5);
+  out["P95Ms"] = percentile_ms(figures, 0.95);
+  out["P99Ms"] = percentile_ms(figures, 0.99);
   return out;
 }
 
@@ -45,11 +57,22 @@ Json cluster_usage_json(const ClusterUsage& usage) {
   for (const UsagePoint& point : usage.points())
     points.push_back(Json{
         {"Time", time_json(point.at_ns())}, {"CPUCores", point.cpu_cores()}, {"MemoryBytes", point.memory_bytes()}});
+  Json routes = Json::array(), request_points = Json::array();
+  for (const RouteUsage& route : usage.routes())
+    routes.push_back(with_requests({{"Route", route.host_path()},
+                                    {"ServiceID", route.service_id()},
+                                    {"ServiceName", route.service_name()},
+                                    {"DeployedAt", time_json(route.deployed_at_ns())}},
+                                   route.figures(), route.per_second()));
+  for (const RequestPoint& point : usage.request_points())
+    request_points.push_back(with_requests({{"Time", time_json(point.at_ns())}}, point.figures(), point.per_second()));
   return Json{{"Nodes", std::move(nodes)},
               {"Tasks", std::move(tasks)},
               {"SilentNodes", std::move(silent)},
               {"StepSeconds", usage.step_ns() / kSecondNs},
-              {"Points", std::move(points)}};
+              {"Points", std::move(points)},
+              {"Routes", std::move(routes)},
+              {"RequestPoints", std::move(request_points)}};
 }
 
 }  // namespace skein

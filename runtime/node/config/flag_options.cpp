@@ -89,6 +89,11 @@ void describe_cluster(CLI::App& app, DaemonConfig& config) {
   app.add_option("--output-keep-age", config.output_keep_age,
                  "Time after the end of such a task for which its output is kept; 0: none is kept")
       ->capture_default_str();
+  app.add_option("--requests-keep-size", config.requests_keep_size,
+                 "Disk space for the requests to routes that this node has served; 0: none are kept")
+      ->capture_default_str();
+  app.add_option("--requests-keep-age", config.requests_keep_age, "Time for which they are kept; 0: none are kept")
+      ->capture_default_str();
   app.add_option("--access-rules", config.access_rules, "File with rules that deny access");
   app.add_option("--balancer", config.balancer,
                  "Load balancer: ipvs or nftables (default: ipvs if the kernel supports it)")

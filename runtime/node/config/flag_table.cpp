@@ -32,6 +32,8 @@ constexpr FlagRow kRows[] = {
     {"log-failure-lines", "log-failure-lines"},
     {"output-keep-size", "output-keep-size"},
     {"output-keep-age", "output-keep-age"},
+    {"requests-keep-age", "requests-keep-age"},
+    {"requests-keep-size", "requests-keep-size"},
     {"access-rules", "access-rules"},
     {"plugin-dir", "plugin-dir"},
     {"acme-dns-dir", "acme-dns-dir"},

@@ -199,6 +199,7 @@ std::shared_ptr<const NodeSample> UsageSampler::sample() {
 }
 
 NodeUsage UsageSampler::usage_for(const UsageRequest& request) {
+  if (!request.node() && !request.tasks() && request.span_ns() == 0) return {};
   // A series alone is answered from memory, unless its newest step would be missing.
   if (request.node() || request.tasks() || !last_ || last_->containers.empty()) refresh();
   NodeUsage out;
@@ -217,10 +218,8 @@ NodeUsage UsageSampler::usage_for(const UsageRequest& request) {
   return out;
 }
 
-void UsageSampler::ask(const std::string& request, std::function<void(std::string)> answer) {
-  UsageRequest parsed;
-  if (!parsed.ParseFromString(request)) parsed.Clear();
-  owner_.post([this, parsed, answer = std::move(answer)] { answer(usage_for(parsed).SerializeAsString()); });
+void UsageSampler::ask(const UsageRequest& request, std::function<void(NodeUsage)> answer) {
+  owner_.post([this, request, answer = std::move(answer)] { answer(usage_for(request)); });
 }
 
 }  // namespace skein

@@ -50,8 +50,8 @@ class UsageSampler {
   UsageSampler& operator=(const UsageSampler&) = delete;
 
   std::shared_ptr<const NodeSample> sample();  // blocks
-  // Both serialised: a UsageRequest, and a NodeUsage. Does not block; after stop(), `answer` is not called.
-  void ask(const std::string& request, std::function<void(std::string)> answer);
+  // Does not block; after stop(), `answer` is not called.
+  void ask(const UsageRequest& request, std::function<void(NodeUsage)> answer);
   void stop();
   const std::string& data_root() const { return data_root_; }
 

@@ -24,9 +24,19 @@ class ErrorWatchTest : public testing::Test {
     traffic.set_failed(failed);
     for (; seconds > 0; --seconds) watch.count(traffic, now_ns += kSecondNs, 7);
   }
+  // Each second has 100 requests, of which `slow` take `slow_ms` and the others `ms`.
+  void pass_timed(int seconds, std::uint64_t ms, std::uint64_t slow = 0, std::uint64_t slow_ms = 0) {
+    RouteTraffic traffic;
+    traffic.set_key("web.");
+    traffic.set_requests(100);
+    traffic.mutable_times()->Resize(kRequestBoundsMs.size() + 1, 0);
+    (*traffic.mutable_times())[static_cast<int>(request_bucket(ms))] += 100 - slow;
+    (*traffic.mutable_times())[static_cast<int>(request_bucket(slow_ms))] += slow;
+    for (; seconds > 0; --seconds) watch.count(traffic, now_ns += kSecondNs, 7);
+  }
   std::string verdict() const {
     const std::vector<RouteErrors> all = watch.failing(now_ns);
-    if (all.empty()) return "works";
+    if (all.empty()) return watch.slow(now_ns).empty() ? "works" : "slow";
     return all.front().is_outage() ? "outage" : "jump";
   }
 
@@ -49,6 +59,20 @@ TEST_F(ErrorWatchTest, AJumpNeverBecomesUsualAndAChangedRouteBeginsAnew) {
   EXPECT_EQ(verdict(), "jump");
   EXPECT_LT(watch.usual("web").failed, 100U);
   change_route();
+  EXPECT_EQ(verdict(), "works");
+}
+
+TEST_F(ErrorWatchTest, TimesAreJudgedByWhatIsUsualUntilTheyHaveLastedAnHour) {
+  pass_timed(60, 2);
+  pass_timed(2, 2, 100, 200);
+  EXPECT_EQ(verdict(), "works");  // a hundred times as long, but nobody would notice
+  pass_timed(600, 2);
+  change_route();
+  pass_timed(3500, 2, 40, 3000);
+  ASSERT_EQ(verdict(), "slow");
+  EXPECT_EQ(watch.slow(now_ns).front().usual_ms(), 2U);
+  EXPECT_EQ(watch.slow(now_ns).front().limit_ms(), 300U);
+  pass_timed(200, 2, 40, 3000);
   EXPECT_EQ(verdict(), "works");
 }
 

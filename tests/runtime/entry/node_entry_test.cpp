@@ -17,6 +17,7 @@
 #include "events/base/files.h"
 #include "netmesh/plan/names.h"
 #include "runtime/entry/route_options.h"
+#include "runtime/system/system_ports.h"
 
 namespace skein::entry {
 namespace {
@@ -33,13 +34,15 @@ class RealProxy : public testing::Test {
     ASSERT_NE(::mkdtemp(root.data()), nullptr);
     std::filesystem::create_directory(root + "/netns");
     std::filesystem::create_symlink("/proc/self/ns/net", root + "/netns/" + mesh::overlay_space("ingress"));
-    entry = std::make_unique<NodeEntry>(root);
+    requests = std::make_unique<RequestLog>(root + "/requests", RequestBudget{1 << 20, 60 * kSecondNs}, clock);
+    entry = std::make_unique<NodeEntry>(root, *requests);
     changes.set_complete(true);
     changes.set_own_address("127.0.0.1");
     changes.mutable_settings()->set_network_id("ingress");
   }
   void TearDown() override {
     entry.reset();
+    requests.reset();
     end_entry_proxy(root);
     std::filesystem::remove_all(root);
   }
@@ -106,6 +109,8 @@ class RealProxy : public testing::Test {
 
   std::string root = testing::TempDir() + "entry-XXXXXX";
   Gate gate;
+  SystemClock clock;
+  std::unique_ptr<RequestLog> requests;
   std::unique_ptr<NodeEntry> entry;
   RouteChanges changes;
 };

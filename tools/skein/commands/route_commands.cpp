@@ -14,6 +14,7 @@
 #include "runtime/query/object_rows.h"
 #include "runtime/query/route_rows.h"
 #include "tools/skein/commands/cluster_state.h"
+#include "tools/skein/commands/route_logs.h"
 #include "tools/skein/format/record_text.h"
 #include "tools/skein/format/text_format.h"
 
@@ -185,10 +186,11 @@ std::vector<Finding> route_findings(Session& session) {
 }
 
 void add_route_commands(CLI::App& app, Session& session) {
-  CLI::App* route = app.add_subcommand("route", "Show HTTP routes")->require_subcommand(1);
+  CLI::App* route = app.add_subcommand("route", "Show HTTP routes and their requests")->require_subcommand(1);
   add_list_of_cluster(*route->add_subcommand("ls", "List routes")->alias("list"), session, list_routes);
   add_list_of_cluster(*route->add_subcommand("nodes", "List the entry nodes and the state of their proxies"), session,
                       list_entry_nodes);
+  add_route_logs(*route, session);
 }
 
 }  // namespace skein::cli

@@ -10,7 +10,6 @@
 
 #include "events/domain/reasons.h"
 #include "runtime/input/pattern.h"
-#include "tools/skein/client/converge.h"
 #include "tools/skein/client/log_position.h"
 #include "tools/skein/commands/stack_logs.h"
 #include "tools/skein/compose/stack_name.h"
@@ -114,19 +113,13 @@ bool print_warnings(Session& session, const control::LogBatch& batch) {
   return is_complete;
 }
 
-Result<void> put_subject(Session& session, const LogFlags& flags, control::LogsRequest& request) {
+Result<void> put_subject(const LogFlags& flags, control::LogsRequest& request) {
   if (flags.is_stack) {
     if (Result<void> valid = check_stack_name(flags.typed); !valid) return valid;
     request.set_stack(flags.typed);
     return {};
   }
-  const auto service = find_service(session, flags.typed);
-  if (service)
-    request.set_service(service->id());
-  else if (service.refusal().code == Errc::not_found)
-    request.set_task(flags.typed);
-  else
-    return service.refusal();
+  request.set_service(flags.typed);
   return {};
 }
 
@@ -135,10 +128,10 @@ int logs(Session& session, const LogFlags& flags) {
     return session.misuse("invalid argument for \"--grep\" flag: " + pattern.refusal().text);
   auto request = request_of(session, flags);
   if (!request) return session.refuse(request.refusal());
-  if (const auto put = put_subject(session, flags, *request); !put) return session.fail(put.refusal());
+  if (const auto put = put_subject(flags, *request); !put) return session.fail(put.refusal());
   Prefixes prefixes{session, flags};
   bool is_complete = true;
-  const auto done = session.client->task_logs(*request, [&](const control::LogBatch& batch) {
+  const auto take = [&](const control::LogBatch& batch) {
     for (const control::LogLine& line : batch.lines()) {
       prefixes.note_source(line);
       print_line(session, flags, prefixes, line);
@@ -146,7 +139,13 @@ int logs(Session& session, const LogFlags& flags) {
     session.console.out.flush();
     is_complete = print_warnings(session, batch) && is_complete;
     return true;
-  });
+  };
+  auto done = session.client->task_logs(*request, take);
+  if (!done && !flags.is_stack && done.refusal().code == Errc::not_found) {
+    request->clear_service();
+    request->set_task(flags.typed);
+    done = session.client->task_logs(*request, take);
+  }
   if (!done && !request->task().empty() && done.refusal().code == Errc::not_found)
     return session.complain("no such task or service: " + flags.typed);
   if (!done) return session.fail(done.refusal());
