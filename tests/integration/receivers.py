@@ -17,6 +17,19 @@ KEY = "0123456789abcdef0123456789abcdef"
 ALERTMANAGER = """route: {receiver: hook, group_by: [alarm], group_wait: 0s, group_interval: 1s}
 receivers: [{name: hook, webhook_configs: [{url: "http://%s:8000/from-alertmanager"}]}]
 """
+MAIL_WITH_LOGIN = """
+import signal, ssl, sys
+from aiosmtpd import controller, handlers, smtp
+address, folder, user, password = sys.argv[1:]
+tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
+tls.load_cert_chain(folder + "/mail.pem", folder + "/mail.key")
+controller.Controller(
+    handlers.Mailbox(folder + "/mail"), hostname=address, port=2587, server_hostname="mail.test", tls_context=tls,
+    require_starttls=True, auth_required=True, ready_timeout=60,
+    authenticator=lambda *given: smtp.AuthResult(success=tuple(given[-1]) == (user.encode(), password.encode()))
+).start()
+signal.pause()
+"""
 
 
 class Recorder(http.server.BaseHTTPRequestHandler):
@@ -68,6 +81,14 @@ class Receivers:
         self.start(2525, "/usr/bin/python3", "-m", "aiosmtpd", "-n", "-l", self.address + ":2525", "-c",
                    "aiosmtpd.handlers.Mailbox", self.folder + "/mail")
         return "%s:2525?from=skein@shop.test&to=ops@shop.test,dev+ops@shop.test" % self.address
+
+    def mail_server_with_login(self, user, password):
+        """It demands STARTTLS. -> (its address, the file of its self-signed certificate)"""
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=mail.test", "-addext",
+                        "subjectAltName=IP:" + self.address, "-keyout", "mail.key", "-out", "mail.pem"],
+                       cwd=self.folder, check=True, capture_output=True)
+        self.start(2587, "/usr/bin/python3", "-c", MAIL_WITH_LOGIN, self.address, self.folder, user, password)
+        return "%s:2587?from=skein@shop.test&to=ops@shop.test" % self.address, self.folder + "/mail.pem"
 
     def got(self, path):
         """-> [(headers, body)]"""

@@ -71,6 +71,23 @@ class ReceiversTest(AlarmCase):
         self.node.skein("alarm", "rm", "slack", "ntfy")
         self.assertNotIn("alarm-slack", self.node.docker("secret", "ls"))
 
+    def test_a_mail_server_gets_the_login_only_if_its_certificate_is_trusted(self):
+        self.lab = self.enterContext(Lab())
+        self.to = Receivers(self, self.lab)
+        address, root = self.to.mail_server_with_login("ana", "p@ss")
+        self.node = self.lab.host().start()
+        self.node.docker("swarm", "init", "--advertise-addr", self.node.address)
+        self.add("mail", "smtp://ana:p%40ss@" + address)
+        self.node.skein("alarm", "test", status=1)
+        self.assertIn("certificate", self.node.stderr)
+        self.node.stop()
+        self.node.wrapper = ["unshare", "--mount", "sh", "-c",
+                             'mount --bind "$0" /etc/ssl/certs/ca-certificates.crt && exec "$@"', root]
+        self.node.start()
+        wait_until(lambda: "has taken the test" in self.node.skein("alarm", "test", status=None),
+                   lambda: self.node.stderr)
+        self.assertTrue(self.to.mails())
+
     def test_mistakes_and_a_receiver_that_fails_are_named_without_the_address(self):
         self.begin()
         for kind, address, words in (("slack", "hooks.test/hush", "https://"), ("pagerduty", "hush", "32 characters"),
@@ -88,6 +105,7 @@ class ReceiversTest(AlarmCase):
         self.add("webhook", self.to.url("/hook"))
         self.add("webhook", self.to.url("/hush").replace("8000", "8001"), "--name", "chat")
         self.node.skein("alarm", "silence", "1h", "quiet")
+        self.assertIn("no node, stack, service or volume is named quiet", self.node.stderr)
         for name in ("quiet", "api"):
             self.create(name, "exit 3")
         self.alarm("cluster", words="alarms do not reach chat")
@@ -118,10 +136,14 @@ class OutagesTest(AlarmCase):
         self.create("nowhere", "sleep 999", "--constraint", "node.labels.gpu==yes")
         self.create("missing", "", "--entrypoint", "/missing", *elsewhere)
         self.create("hungry", "tail /dev/zero", "--limit-memory", "8M", *elsewhere)
+        self.node.docker("service", "create", "-d", "--no-resolve-image", "--name", "imageless", *elsewhere,
+                         "127.0.0.1:1/none:1")
+        self.create("dataless", "sleep 999", "--mount", "type=cluster,src=none,dst=/d")
         wait_until(lambda: client.ask(self.nodes[1], "shop.test") and "shop" in json.dumps(self.to.alarms()),
                    self.status, 60)
         causes = {"shop": "requests have failed", "crashes": "exit (3)", "quits": "exit (4)", "sick": "health",
-                  "nowhere": "no suitable node", "missing": "0 of 1 tasks run", "hungry": "137"}
+                  "nowhere": "no suitable node", "missing": "0 of 1 tasks run", "hungry": "137",
+                  "imageless": "0 of 1 tasks run", "dataless": "there is no volume none"}
         seconds = {name: self.alarm(name, words=words)["arrived"] - began for name, words in causes.items()}
         for task in self.node.tasks("sick", running=False):
             if task["Status"]["State"] == "failed":
@@ -151,6 +173,9 @@ class OutagesTest(AlarmCase):
         self.lab.cut(owner)
         owner.power_off()
         self.alarm("rows", words="are lost after a failover")
+        self.assertRegex(self.node.skein("why", "volume", "rows"),
+                         r"^volume rows is on node. because it failed over .*after %s went down; "
+                         r"what was written after .* was lost.*used by db\.\nProblem of rows" % owner.name)
         self.node.stop()
         self.node.start()
         self.node.skein("alarm", "ack", "db", status=1)

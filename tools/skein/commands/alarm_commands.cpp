@@ -11,6 +11,7 @@
 
 #include "events/base/duration.h"
 #include "events/domain/alarms.h"
+#include "events/views/object.h"
 #include "runtime/api/json/json_out.h"
 #include "tools/skein/client/cluster_access.h"
 #include "tools/skein/commands/cluster_state.h"
@@ -164,6 +165,23 @@ int list_receivers(Session& session, const ReadFlags& flags) {
   return code;
 }
 
+// It may be created later, so this is no reason to refuse.
+bool covers_nothing(Session& session, const std::string& name) {
+  const auto is_covered = [&name](const std::string& other) { return other == name || other.starts_with(name + "_"); };
+  const auto has_covered = [&](const auto& objects) {
+    return std::ranges::any_of(objects, [&](const auto& object) { return is_covered(object_name(object)); });
+  };
+  for (const control::Kind kind : {control::NODES, control::SERVICES, control::VOLUMES, control::CERTIFICATES}) {
+    control::Question question;
+    question.set_kind(kind);
+    const auto all = session.client->ask(question);
+    if (!all || has_covered(all->nodes()) || has_covered(all->services()) || has_covered(all->volumes()) ||
+        has_covered(all->certificates()))
+      return false;
+  }
+  return name != "cluster";
+}
+
 int silence_alarms(Session& session, const std::string& time, std::vector<std::string> names) {
   const Result<std::int64_t> for_ns = time == "off" ? 0 : parse_duration(time);
   if (!for_ns) return session.misuse("the time must be like 30m, 2h or 1d, or off");
@@ -184,6 +202,8 @@ int silence_alarms(Session& session, const std::string& time, std::vector<std::s
       code = session.fail(done.refusal());
     else
       session.console.out << (name.empty() ? "all" : name) << '\n';
+    if (!name.empty() && *for_ns != 0 && covers_nothing(session, name))
+      session.console.err << "WARNING: no node, stack, service or volume is named " << name << '\n';
   }
   return code;
 }
