@@ -124,6 +124,10 @@ Json objects_json(const std::vector<Object>& objects) {
   for (const Object& each : objects) {
     out.push_back(Json{{"id", each.id()}, {"name", each.name()}, {"created", time_json(each.created_at_ns())}});
     put(out.back(), "stack", stack_in_labels(each.labels()));
+    const FilePtr file = each.as<File>();
+    if (!file || file->versions().since_ns() == 0) continue;
+    out.back()["version"] = std::max<std::uint64_t>(file->versions().number(), 1);
+    out.back()["replaced"] = time_json(file->versions().since_ns());
   }
   return out;
 }

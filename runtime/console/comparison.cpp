@@ -18,6 +18,9 @@ void put_compared_moment(const Moment& moment, control::Moment& into) {
   into.set_time_ns(std::get<WallTime>(moment).ns);
 }
 
+// As `skein diff` does, it hides the values that may be passwords from operators, too.
+SpecReader spec_reader_for(const PageRequest& page) { return {page.unfiltered, page.value_key().value_or(""), {}}; }
+
 Json planned_item_json(const RevertItem& item) {
   ObjectChange object;
   *object.mutable_fields() = item.fields();
@@ -50,7 +53,7 @@ Result<Json> comparison(const PageRequest& page) {
   control::DiffRequest request;
   if (const std::optional<Moment>& from = *typed) put_compared_moment(*from, *request.mutable_from());
   if (page.at) put_compared_moment(*page.at, *request.mutable_to());
-  const Result<ChangeReport> report = diff_specs({page.unfiltered, page.value_key(), {}}, request);
+  const Result<ChangeReport> report = diff_specs(spec_reader_for(page), request);
   if (!report) return report.refusal();
   return changes_to_json(*report);
 }
@@ -58,7 +61,7 @@ Result<Json> comparison(const PageRequest& page) {
 Result<Json> versions_page(const PageRequest& page) {
   control::ServiceHistoryRequest request;
   request.set_service(page.query().get("service"));
-  const Result<ChangeReport> report = service_versions({page.unfiltered, page.value_key(), {}}, request);
+  const Result<ChangeReport> report = service_versions(spec_reader_for(page), request);
   if (!report) return report.refusal();
   return changes_to_json(*report);
 }
@@ -70,7 +73,6 @@ Result<Json> plan_page(const PageRequest& page) {
   request.set_to_index(index->value());
   request.set_stack(page.query().get("stack"));
   request.set_service(page.query().get("service"));
-  request.set_show_values(!page.value_key());
   std::vector<std::string> to_pull;
   const RevertPorts ports{
       page.unfiltered, [](const Command& /*step*/) { return Result<void>{}; },

@@ -112,7 +112,8 @@ Result<Json> events(const PageRequest& page) {
   if (!filters) return filters.refusal();
   if (auto valid = check_filter_forms(*filters); !valid) return valid.refusal();
   return event_page(page.gateway, {*filters, LogIndex{before->value_or(0)},
-                                   std::clamp<std::size_t>(count->value_or(100), 1, kEventsMax)});
+                                   std::clamp<std::size_t>(count->value_or(100), 1, kEventsMax),
+                                   query.flag("fields") ? &page.unfiltered : nullptr});
 }
 
 Result<Json> record(const PageRequest& page) {
@@ -300,6 +301,7 @@ std::vector<Handler<ConsolePorts>> console_handlers() {
       {page_read("/data/plan"), data_handler<plan_page>},
       {page_read("/data/status"), data_handler<status_page>},
       {page_read("/data/usage"), data_handler<usage_page>},
+      {page_read("/data/requests"), data_handler<requests_page>},
       {page_read("/data/samples"), data_handler<samples_page>},
       {page_read("/data/uses"), data_handler<uses_page>},
       {page_read("/data/images"), data_handler<images_page>},

@@ -6,6 +6,7 @@
 #include "runtime/api/json/record_json.h"
 #include "runtime/history/event_words.h"
 #include "runtime/history/record_filter.h"
+#include "runtime/history/spec_versions.h"
 #include "runtime/query/joins.h"
 
 namespace skein {
@@ -81,6 +82,21 @@ Result<Page> read_page(Gateway& gateway, const EventQuestion& question, std::uin
   return page;
 }
 
+// `shown`: the same records as JSON. Nothing is added if the earlier states cannot be read.
+void add_changed_fields(Gateway& gateway, const std::vector<RecordPtr>& records, Json& shown) {
+  control::ChangedFieldsRequest request;
+  for (const RecordPtr& record : records)
+    if (std::ranges::any_of(record->events(), is_spec_update)) request.add_index(record->index());
+  const Result<ChangeReport> report = changed_fields({gateway, std::string{}, {}}, request);
+  if (!report) return;
+  for (const ObjectChange& update : report->objects())
+    for (Json& record : shown)
+      if (record["index"] == update.by() && update.how() != ObjectChange::CREATED &&
+          update.how() != ObjectChange::REMOVED)
+        for (Json& event : record["events"])
+          if (event["id"] == update.id()) event["fields"] = changed_field_words(update);
+}
+
 }  // namespace
 
 void add_names(const Record& record, const View& view, EventNames& names) {
@@ -136,6 +152,7 @@ Result<Json> event_page(Gateway& gateway, const EventQuestion& question) {
   }
   Json out{{"records", Json::array()}, {"next", page->next}};
   for (const RecordPtr& record : page->records) out["records"].push_back(record_to_json(*record, names));
+  if (question.for_fields != nullptr) add_changed_fields(*question.for_fields, page->records, out["records"]);
   return out;
 }
 

@@ -15,6 +15,7 @@ struct EventQuestion {
   std::vector<std::string> filters;  // in the syntax of `skein log tail` (runtime/history/record_filter.h)
   LogIndex before;                   // only records before this one; 0: all
   std::size_t records_max = 100;
+  Gateway* for_fields = nullptr;  // unfiltered, to name the fields that updates have changed; null: they are not named
 };
 
 // {"records": newest first, "next": `before` of the next page; 0: there is none}. One call reads a limited number of

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "events/base/ascii.h"
+#include "events/domain/spec/route_labels.h"
 #include "runtime/query/leader_status.h"
 #include "runtime/query/object_rows.h"
 #include "runtime/query/path_rows.h"
@@ -20,6 +21,7 @@ namespace {
 Json route_row_json(const std::string& host_path, const RouteRow& route, const RouteStatus& status) {
   Json row{{"place", host_path},
            {"service", route.service->id()},
+           {"key", route::key_of(route.service->id(), route.spec)},
            {"port", route.spec.port()},
            {"https", route.https()},
            {"options", route.options()}};

@@ -1,19 +1,41 @@
 #include "runtime/console/local_console.h"
 
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <poll.h>
+#include <sys/socket.h>
 
-#include <chrono>
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "events/base/ids.h"
-#include "runtime/api/json/json_out.h"
-#include "runtime/http/listener.h"
+#include "events/base/text.h"
+#include "runtime/api/api_context.h"
+#include "runtime/api/streams/log_frames.h"
+#include "runtime/api/streams/stream_pump.h"
 
 namespace skein {
 namespace {
 
-constexpr int kNoDescriptor = -1;
-constexpr std::chrono::milliseconds kNoLimit{-1};
+constexpr int kConsoleStopCheckMs = 250;
+
+struct ConsoleName {
+  std::string key;
+  std::string cookie;  // browsers send a cookie to all ports of a host, so its name has the port
+};
+
+Result<ConsoleName> console_named_in(const Request& request) {
+  if (request.peer.reads_only || request.peer.auditor)
+    return Refusal{Errc::forbidden, "a client that may only read cannot open a console; see skeind --console"};
+  const Result<nlohmann::json> body = body_json(request);
+  if (!body) return body.refusal();
+  const auto text = [&body](const char* name) {
+    return body->contains(name) && body->at(name).is_string() ? body->at(name).get<std::string>() : "";
+  };
+  if (request.header("Upgrade").empty() || !is_object_id(text("Key")))
+    return invalid("this call is for \"skein console\" of this release");
+  return ConsoleName{text("Key"), fmt::format("skein_console_{}", leading_number<std::uint16_t>(text("Port")))};
+}
 
 }  // namespace
 
@@ -32,33 +54,51 @@ Answer with_key(Answer answer, const std::string& key, const std::string& cookie
   };
 }
 
-void LocalConsole::add_to(Router& router) const {
-  router.add(kOperation, [this](const Request& request) -> Result<Response> {
-    if (!request.peer.local) return Refusal{Errc::not_found, "page not found"};
-    Response response;
-    response.stream = [this, user = request.peer](OutStream& asker) { return serve(asker, user); };
-    return response;
+void LocalConsole::add_to(Router& router) {
+  router.add(kOperations[0], [this](const Request& request) { return open(request); });
+  router.add(kOperations[1], [this](const Request& request) { return connect(request); });
+}
+
+// Whoever has the key acts as the user who has opened the console.
+Result<Response> LocalConsole::open(const Request& request) {
+  const Result<ConsoleName> name = console_named_in(request);
+  if (!name) return name.refusal();
+  const Answer as_user = [console = console_.answer(), user = request.peer](Request& inner) {
+    inner.peer.principal = user.principal;
+    inner.peer.acting_as = user.acting_as;
+    return console(inner);
+  };
+  const auto server = std::make_shared<HttpServer>(guard_(with_key(as_user, name->key, name->cookie)));
+  owner_.call([&] {
+    std::erase_if(open_, [](const auto& each) { return each.second.expired(); });
+    open_[name->key] = server;
+  });
+  return upgraded(request, true, [server](Duplex& client) {
+    for (pollfd end{client.fd(), POLLIN, 0}; !client.gone() && ::poll(&end, 1, kConsoleStopCheckMs) <= 0;) continue;
+    server->stop();
   });
 }
 
-// Whoever has the key acts as the user who asked for it.
-Result<void> LocalConsole::serve(OutStream& asker, const Peer& user) const {
-  const Result<int> listening = listen_loopback("127.0.0.1", 0);
-  if (!listening) return listening.refusal();
-  const Result<std::uint16_t> port = port_of(*listening);
-  if (!port) return port.refusal();
-  const std::string key = random_id(rng_);
-  const Answer as_user = [console = console_.answer(), &user](Request& request) {
-    request.peer.principal = user.principal;
-    request.peer.acting_as = user.acting_as;
-    return console(request);
-  };
-  HttpServer server{guard_(with_key(as_user, key, fmt::format("skein_console_{}", *port)))};
-  server.accept_on(*listening);
-  const Json told{{"url", fmt::format("http://127.0.0.1:{}/?key={}", *port, key)}};
-  if (!asker.write(dump(told) + "\n")) return {};
-  while (!asker.gone()) asker.wait(kNoDescriptor, kNoLimit);
-  return {};
+Result<Response> LocalConsole::connect(const Request& request) {
+  const Result<ConsoleName> name = console_named_in(request);
+  if (!name) return name.refusal();
+  const std::shared_ptr<HttpServer> server = owner_.call([&] {
+    const auto found = open_.find(name->key);
+    return found == open_.end() ? nullptr : found->second.lock();
+  });
+  if (!server) return Refusal{Errc::not_found, "this console is closed"};
+  std::array<int, 2> pair{-1, -1};
+  const auto streams = std::make_shared<ProcessStreams>();
+  if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair.data()) == 0) {
+    streams->output.reset(pair[0]);
+    streams->input.reset(::fcntl(pair[0], F_DUPFD_CLOEXEC, 0));
+    ::fcntl(pair[0], F_SETFL, O_NONBLOCK);
+    server->serve_as(pair[1], {.principal = "tcp client", .address = "127.0.0.1"});
+  }
+  if (!streams->input) return Refusal{Errc::exhausted, "the daemon cannot open another file"};
+  return upgraded(request, false, [streams](Duplex& client) {
+    if (StreamPump{client, std::move(*streams), {false, true, false, {}}}.run()) client.write(stream_frame(false, {}));
+  });
 }
 
 }  // namespace skein

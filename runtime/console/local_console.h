@@ -1,38 +1,42 @@
-// LocalConsole: serves the console for `skein console` on a loopback port of its own, while that client is
-// connected.
+// LocalConsole: serves the console for `skein console`, while that client is connected.
 //
-// The client has access to the daemon's unix socket, but every user of the machine can connect to the port. So the
-// URL that the client gets contains a key. The first request with the key sets a cookie; requests with neither are
-// refused. Threads: any at once. Both references outlive this object and its answers.
+// The client listens on its own loopback, which the daemon may not share, and passes each connection on. Every user of
+// that machine can connect there. So the client draws a key and puts it in the URL. The first request with the key sets
+// a cookie; requests with neither are refused. Threads: any at once. The console outlives this object and its answers.
 #pragma once
+#include <array>
 #include <functional>
+#include <map>
+#include <memory>
+#include <string>
 #include <utility>
 
-#include "events/base/rng.h"
 #include "runtime/console/console.h"
 #include "runtime/http/server.h"
+#include "runtime/system/work_pool.h"
 
 namespace skein {
-
-inline constexpr const char* kLocalConsolePath = "/skein/v1/console";
 
 class LocalConsole {
  public:
   using Guard = std::function<HttpServer::Options(Answer)>;  // ListenerGuard::for_own_login()
-  // `rng`: must be unpredictable; used by several threads.
-  LocalConsole(const Console& console, Rng& rng, Guard guard)
-      : console_{console}, rng_{rng}, guard_{std::move(guard)} {}
+  LocalConsole(const Console& console, Guard guard) : console_{console}, guard_{std::move(guard)} {}
 
-  // Over a unix socket, the answer is {"url":"..."}, and stays open after it.
-  static constexpr Operation kOperation{"POST", kLocalConsolePath, "console", Effect::act};
-  void add_to(Router& router) const;
+  // Both upgrade their connection, and have the body {"Key": "...", "Port": "41231"}. The console is open while that of
+  // the first lasts. That of the second is a browser's; the answers come in frames, as those of `port-forward`.
+  static constexpr std::array kOperations{
+      Operation{"POST", "/skein/v1/console", "console", Effect::act, {}, Body::json},
+      Operation{"POST", "/skein/v1/console/connections", "console", Effect::quiet, {}, Body::json}};
+  void add_to(Router& router);
 
  private:
-  Result<void> serve(OutStream& asker, const Peer& user) const;
+  Result<Response> open(const Request& request);
+  Result<Response> connect(const Request& request);
 
   const Console& console_;
-  Rng& rng_;
   const Guard guard_;
+  std::map<std::string, std::weak_ptr<HttpServer>> open_;  // by key
+  WorkPool owner_{1};                                      // of `open_`
 };
 
 // Answers only requests that have the key, as `?key=` (which sets the cookie) or in the cookie of that name.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "events/domain/file_versions.h"
+#include "events/domain/service.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/reader_gateway.h"
 #include "runtime/query/object_rows.h"
@@ -55,6 +56,7 @@ Json shown_task_json(const JoinedTask& named, const ValueKey& key) {
            {"image", row.image},
            {"since", time_json(status.at_ns())},
            {"created", time_json(task.created_at_ns())}};
+  put(out, "isGlobal", named.spec && service::is_global(named.spec->spec()));
   put(out, "text", row.error.empty() ? status.message() : row.error);
   put(out, "exitCode", std::int64_t{status.exit_code()});
   put(out, "outOfMemory", status.oom_killed());

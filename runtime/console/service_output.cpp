@@ -8,10 +8,12 @@
 #include <string>
 #include <utility>
 
+#include "events/domain/service.h"
 #include "runtime/api/api_context.h"
 #include "runtime/api/json/json_out.h"
 #include "runtime/api/query_time.h"
 #include "runtime/api/streams/swarm_logs.h"
+#include "runtime/history/service_lineage.h"
 #include "runtime/query/joins.h"
 
 namespace skein {
@@ -24,6 +26,7 @@ struct WantedOutput {
   std::string task_id;  // empty: all
   LogScope scope;
   LogQuery query;
+  bool is_global = false;
 };
 
 class OutputObjects final : public LogClient {
@@ -34,7 +37,7 @@ class OutputObjects final : public LogClient {
   void source(const std::string& task_id, const TaskSource& source) override {
     const std::string node =
         read(gateway_, [&](const View& view) { return name_for_people(view, Aggregate::node, source.node_id); });
-    names_[task_id] = {wanted_.service_name + "." + (source.slot != 0 ? std::to_string(source.slot) : node), node};
+    names_[task_id] = {wanted_.service_name + "." + (wanted_.is_global ? node : std::to_string(source.slot)), node};
   }
   bool take(const std::string& task_id, const LogLine& line) override {
     if (!is_wanted(task_id)) return !gone_;
@@ -78,7 +81,8 @@ class OutputObjects final : public LogClient {
 Result<WantedOutput> wanted_output_in(const View& view, const Request& request) {
   const Result<ServicePtr> service = view.find_service(request.capture("id"));
   if (!service) return service.refusal();
-  WantedOutput wanted{(*service)->spec().name(), request.target.query.get("task"), {}, {}};
+  WantedOutput wanted{
+      (*service)->spec().name(), request.target.query.get("task"), {}, {}, service::is_global((*service)->spec())};
   if (const TaskPtr task = view.task(wanted.task_id); task && task->service_id() == (*service)->id())
     wanted.scope.task_id = task->id();
   else
@@ -101,6 +105,11 @@ Result<Response> service_output(const std::shared_ptr<Gateway>& gateway, const C
     return invalid(fmt::format("a search has at most {} bytes", kConsoleSearchBytesMax));
   Result<WantedOutput> found = read(*gateway, [&](const View& view) { return wanted_output_in(view, request); });
   if (!found) return found.refusal();
+  if (!found->scope.service_id.empty()) {
+    const auto lineage = lineage_of_service(*gateway, found->service_name, [] { return false; });
+    if (!lineage) return lineage.refusal();
+    found->scope.service_ids = lineage->ids();
+  }
   if (!search.empty()) found->scope.grep = "(?i)" + RE2::QuoteMeta(search);
   found->query.out = !query.flag("stderr");
   found->query.follow = query.flag("follow");

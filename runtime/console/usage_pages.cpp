@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 
+#include "events/domain/request_figures.h"
 #include "runtime/query/cluster_status.h"
 #include "runtime/query/cluster_usage.h"
 
@@ -29,10 +30,10 @@ Json shown_problem_json(const Problem& problem) {
   return out;
 }
 
-std::string silent_nodes_note(const ClusterUsage& usage) {
+std::string silent_nodes_note(const ClusterUsage& usage, const char* what = "CPU and memory") {
   if (usage.silent().empty()) return {};
   const int others = usage.silent_size() - 1;
-  return fmt::format("CPU and memory of {} are missing: {}.{}", usage.silent(0).hostname(), usage.silent(0).why(),
+  return fmt::format("{} of {} are missing: {}.{}", what, usage.silent(0).hostname(), usage.silent(0).why(),
                      others == 0 ? "" : fmt::format(" So are those of {} more.", others));
 }
 
@@ -40,7 +41,27 @@ Json used_json(const std::string& id, const UsageFigures& figures) {
   return {{"id", id}, {"cpu", figures.cpu_cores()}, {"memory", figures.memory_bytes()}};
 }
 
+Json requests_json(Json out, const RequestFigures& figures, double per_second) {
+  out["rate"] = per_second;
+  out["requests"] = figures.requests();
+  out["failed"] = figures.failed();
+  out["p50"] = percentile_ms(figures, 0.5);
+  out["p95"] = percentile_ms(figures, 0.95);
+  out["p99"] = percentile_ms(figures, 0.99);
+  return out;
+}
+
 }  // namespace
+
+Result<Json> requests_page(const PageRequest& page) {
+  UsageRequest request;
+  request.set_routes(true);
+  const ClusterUsage usage = read_cluster_usage(page.gateway, request);
+  Json out{{"routes", Json::array()}, {"note", silent_nodes_note(usage, "Requests")}};
+  for (const RouteUsage& route : usage.routes())
+    out["routes"].push_back(requests_json({{"key", route.key()}}, route.figures(), route.per_second()));
+  return out;
+}
 
 Result<Json> status_page(const PageRequest& page) {
   const Result<ClusterStatus> status = read_status_at(page.gateway, page.at);
@@ -73,6 +94,7 @@ Result<Json> samples_page(const PageRequest& page) {
   const std::string node_id = page.query().get("node");
   UsageRequest request;
   request.set_service_id(page.query().get("service"));
+  request.set_routes(!request.service_id().empty());
   request.set_span_ns(static_cast<std::int64_t>(span_s) * kChartSecond_ns);
   ClusterUsage usage = read_cluster_usage(page.gateway, request, node_id);
   const std::int64_t now_ns = page.now().ns;
@@ -83,12 +105,14 @@ Result<Json> samples_page(const PageRequest& page) {
   }
   Json out{
       {"step", usage.step_ns() / kChartMillisecond_ns}, {"samples", Json::array()}, {"note", silent_nodes_note(usage)}};
-  for (const UsagePoint& point : usage.points()) {
-    const std::int64_t middle_ns = std::min(point.at_ns(), now_ns) + usage.step_ns() / 2;
-    out["samples"].push_back(Json{{"time", std::min(middle_ns, now_ns) / kChartMillisecond_ns},
-                                  {"cpu", point.cpu_cores()},
-                                  {"memory", point.memory_bytes()}});
-  }
+  const auto middle_ms = [&](std::int64_t at_ns) {
+    return std::min(std::min(at_ns, now_ns) + usage.step_ns() / 2, now_ns) / kChartMillisecond_ns;
+  };
+  for (const UsagePoint& point : usage.points())
+    out["samples"].push_back(
+        Json{{"time", middle_ms(point.at_ns())}, {"cpu", point.cpu_cores()}, {"memory", point.memory_bytes()}});
+  for (const RequestPoint& point : usage.request_points())
+    out["requests"].push_back(requests_json({{"time", middle_ms(point.at_ns())}}, point.figures(), point.per_second()));
   return out;
 }
 

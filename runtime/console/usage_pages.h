@@ -7,8 +7,9 @@
 
 namespace skein {
 
-Result<Json> status_page(const PageRequest& page);   // as `skein status` lists them
-Result<Json> usage_page(const PageRequest& page);    // at present: of each node, or with `services` of each service
-Result<Json> samples_page(const PageRequest& page);  // of `service` or `node`, for the last `seconds`; at most a day
+Result<Json> status_page(const PageRequest& page);    // as `skein status` lists them
+Result<Json> usage_page(const PageRequest& page);     // at present: of each node, or with `services` of each service
+Result<Json> requests_page(const PageRequest& page);  // to each route, in the last minute
+Result<Json> samples_page(const PageRequest& page);   // of `service` or `node`, for the last `seconds`; at most a day
 
 }  // namespace skein

@@ -94,7 +94,7 @@ Result<Reasons> find_reasons(Gateway& gateway, const Request& request, const std
   if (request.capture("kind") == "stack") return why_stack(gateway, request.capture("id"), at, is_gone);
   const AggregateRow* row = aggregate_named(request.capture("kind"));
   if (row == nullptr || row->removed_by < 0)
-    return invalid("why needs a task, a service, a stack, a node, a secret, a config or a network");
+    return invalid("why needs a task, a service, a stack, a node, a secret, a config, a network or a volume");
   return why(gateway, static_cast<control::Kind>(row->listed_as), request.capture("id"), at, is_gone);
 }
 

@@ -1,8 +1,8 @@
 // The console's frame: the menu, the moment shown, and the state and problems of the cluster, which all pages use.
-import { Fragment, Link, Lost, Quiet, Trouble, address, h, load, readAddress, setNodes, setQuery, shellWord, useData, useEffect, useMemo, useRef, useState, useTick, withQuery } from "./base.js";
-import { setManagerTime, setZone, zone } from "./moments.js";
+import { Fragment, FrameError, Link, Quiet, Trouble, address, h, readAddress, setQuery, shellWord, useData, useEffect, useMemo, useRef, useState, useTick, withQuery } from "./base.js";
+import { useCluster } from "./cluster.js";
+import { setZone, zone } from "./moments.js";
 import * as overview from "./overview.js";
-import { changeAfter } from "./tabs.js";
 import { TimeBar } from "./time.js";
 
 // The address, the title in the menu, the file and its component, and the command that prints the same. A file is loaded
@@ -55,49 +55,6 @@ function useAddress() {
   return now;
 }
 
-// [service, node, state] of each task: the data has these numbers one after the other.
-function rowsOf(numbers) {
-  const rows = [];
-  for (let i = 0; i < numbers.length; i += 3) rows.push(numbers.slice(i, i + 3));
-  return rows;
-}
-
-// The cluster as of `at`; without it, as it is, again after each change.
-function useCluster(at) {
-  const [state, set] = useState({});
-  useEffect(() => {
-    const abort = new AbortController();
-    const { signal } = abort;
-    const pause = (ms) => new Promise((done) => { setTimeout(done, ms); });
-    const follow = async () => {
-      while (!signal.aborted) {
-        try {
-          const began = performance.now();
-          const cluster = await load(withQuery("data/cluster", { at, brief: 1 }), signal);
-          const took = performance.now() - began;
-          if (signal.aborted) return;
-          setManagerTime(cluster.now);
-          setNodes(cluster.nodes);
-          const first = Date.parse(cluster.first) + 1;  // cut to milliseconds, it would be before that record
-          set({ at, first, cluster: { ...cluster, tasks: rowsOf(cluster.tasks) } });
-          if (at) return;
-          await pause(4 * took);  // so that a large cluster that changes all the time does not keep the manager busy
-          await changeAfter(cluster.index, signal);
-          await pause(200);  // changes come in groups
-        } catch (error) {
-          if (signal.aborted) return;
-          set((old) => ({ at, first: old.first, cluster: old.at === at ? old.cluster : undefined, error: error.message }));
-          if (at && !(error instanceof Lost)) return;
-          await pause(1000);
-        }
-      }
-    };
-    follow();
-    return () => abort.abort();
-  }, [at]);
-  return state;
-}
-
 // -> {problems, note, error}; `problems` is undefined until those of that moment are known. With an error, they are the last known.
 function useStatus(at, index) {
   const path = withQuery("data/status", { at });
@@ -107,6 +64,16 @@ function useStatus(at, index) {
   return useMemo(() => (found.path === path ? { ...found.data, error: found.error } : {}), [found, path]);
 }
 
+// For a page without a search of its own.
+function searchServices() {
+  location.hash = address("services", "", { at: readAddress().query.get("at") });
+  const added = new MutationObserver(() => {
+    const field = document.getElementById("search");
+    if (field) { added.disconnect(); setTimeout(() => field.focus()); }
+  });
+  added.observe(document.body, { childList: true, subtree: true });
+}
+
 function useKeys() {
   useEffect(() => {
     const typed = (event) => {
@@ -114,6 +81,7 @@ function useKeys() {
       if (event.target.matches("input:not([type=range]), select") || event.ctrlKey || event.metaKey || event.altKey) return;
       const field = document.getElementById({ "/": "search", t: "moment" }[event.key]);
       if (field) { event.preventDefault(); field.focus(); }
+      if (!field && event.key === "/") { event.preventDefault(); searchServices(); }
       if (event.key === "n") setQuery({ at: "" });
       const page = MENU[Number(event.key) - 1];
       if (page) location.hash = address(page[0], "", { at: readAddress().query.get("at") });
@@ -140,7 +108,7 @@ function Footer({ command, cluster, at, now }) {
   return h("footer", null,
     command && ["tasks", null].includes(now.query.get("tab")) && h(Fragment, null, "The same in a terminal: ", h("code", null,
       ["skein", command, at && "--at " + cluster.index, name && shellWord(name)].filter((part) => part).join(" ")), ". "),
-    h("span", { className: "keys" }, "Keys: 1 to 9 open a page, / searches, t takes a time, n returns to now."));
+    h("span", { className: "keys" }, "Keys: 1 to 9 open a page, / searches, t takes a time, n returns to now, Escape leaves a field."));
 }
 
 function App() {
@@ -170,7 +138,8 @@ function App() {
       wanted && error && h("p", { className: "then" }, h("button", { onClick: () => setQuery({ at: "" }) }, "Back to now"))),
     h("main", { ref: main, tabIndex: -1, "aria-busy": Boolean(cluster) && at !== wanted },
       h(Trouble, { error: error || pageError || (lacksLeader && "The cluster has no leader. This page may be out of date.") }),
-      cluster && Page ? h(Page, { key: place + shownZone, cluster, status, error, at, id: now.id, query: now.query }) :
+      cluster && Page ? h(FrameError.Provider, { value: error },
+        h(Page, { key: place + shownZone, cluster, status, at, id: now.id, query: now.query })) :
         !error && !pageError && h(Quiet, null, "Loading …")),
     cluster && h(Footer, { command, cluster, at, now }));
 }

@@ -150,6 +150,10 @@ export function imageName(image) { return image.split("@")[0]; }
 export function counted(count, noun) { return `${count} ${noun}${count === 1 ? "" : "s"}`; }
 export function coresText(cores) { return `${(100 * cores).toFixed(cores < 0.1 ? 1 : 0)} %`; }
 
+export function rateText(rate) { return `${rate.toFixed(rate < 1 ? 2 : rate < 100 ? 1 : 0)}/s`; }
+export function millisecondsText(ms) { return ms < 1 ? "< 1 ms" : `${ms} ms`; }
+export function shareText(share) { return share > 0 && share < 0.0005 ? "< 0.1 %" : `${(100 * share).toFixed(1)} %`; }
+
 export function bytesText(bytes) {
   const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
   const number = bytes / 1024 ** power;
@@ -172,7 +176,11 @@ export function severityOf(state) {
 // ---- small elements ----
 
 export function State({ value, severity }) { return h("span", { className: "state " + (severity ?? severityOf(value)) }, value); }
-export function Trouble({ error }) { return error ? h("p", { className: "error", role: "alert" }, error) : null; }
+export const FrameError = React.createContext();  // stands above the page, which does not repeat it
+export function Trouble({ error }) {
+  const shown = React.useContext(FrameError);
+  return error && error !== shown ? h("p", { className: "error", role: "alert" }, error) : null;
+}
 export function Quiet({ children }) { return h("p", { className: "quiet" }, children); }
 
 export function Joined({ of, by = ", " }) {

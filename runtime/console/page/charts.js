@@ -1,5 +1,5 @@
-// CPU and memory of a service or a node, from the samples that nodes keep for a day, with deployments marked.
-import { Fragment, Quiet, bytesText, coresText, h, useData, useState, useTick, withNodeNames, withQuery } from "./base.js";
+// CPU, memory and requests of a service or a node, from the samples that nodes keep for a day, with deployments marked.
+import { Fragment, Quiet, bytesText, coresText, h, millisecondsText, rateText, shareText, useData, useState, useTick, withNodeNames, withQuery } from "./base.js";
 import { DAY, HOUR, MINUTE, now, shownTime, timeText } from "./moments.js";
 import { Axis } from "./time.js";
 
@@ -44,6 +44,20 @@ function Chart({ title, samples, step, valueOf, text, least, begin, end, deploym
     h(Axis, { begin, end, most: 4 }));
 }
 
+// A step that has samples of the tasks, but no requests, had none.
+function RequestCharts({ requests, samples, ...common }) {
+  const stepOf = (sample) => Math.floor(sample.time / common.step);
+  const busy = new Set(requests.map(stepOf));
+  const idle = samples.filter((sample) => !busy.has(stepOf(sample))).map(({ time }) => ({ time, rate: 0 }));
+  const rates = [...requests, ...idle].sort((a, b) => a.time - b.time);
+  const ofRequests = { ...common, samples: requests };
+  return h(Fragment, null,
+    h(Chart, { ...common, samples: rates, title: "Requests", valueOf: (sample) => sample.rate, text: rateText, least: 1 }),
+    h(Chart, { ...ofRequests, title: "Errors (5xx)", valueOf: (sample) => sample.failed / sample.requests, text: shareText, least: 0.05 }),
+    h(Chart, { ...ofRequests, title: "Time (p50)", valueOf: (sample) => sample.p50, text: millisecondsText, least: 10 }),
+    h(Chart, { ...ofRequests, title: "Time (p95)", valueOf: (sample) => sample.p95, text: millisecondsText, least: 10 }));
+}
+
 // Of `service` or of `node`, by id.
 export function Charts({ service, node, cluster, at }) {
   const [span, setSpan] = useState(DAY);
@@ -52,7 +66,8 @@ export function Charts({ service, node, cluster, at }) {
   const changes = useData(DEPLOYMENTS + (service ? "&filter=service=" + service : ""), version).data;
   if (!data) return h("div", { className: "charts" }, error && h(Quiet, null, "No charts: " + error));
   const end = now(), samples = data.samples.filter((sample) => sample.time >= end - span);
-  const begin = Math.max(end - span, Math.min(end - 10 * MINUTE, samples[0]?.time ?? end));
+  const requests = (data.requests || []).filter((sample) => sample.time >= end - span);
+  const begin = Math.max(end - span, Math.min(end - 10 * MINUTE, samples[0]?.time ?? end, requests[0]?.time ?? end));
   const here = new Set(cluster.tasks.filter((task) => cluster.nodes[task[1]]?.id === node).map((task) => cluster.services[task[0]].id));
   const deployments = (changes?.records || []).filter((record) => Date.parse(record.time) >= begin && (service || here.has(record.events[0].id)));
   const moment = at && shownTime(at, cluster) >= begin ? shownTime(at, cluster) : null;
@@ -62,6 +77,7 @@ export function Charts({ service, node, cluster, at }) {
       h(Chart, { ...common, title: "CPU", valueOf: (sample) => sample.cpu, text: coresText, least: 0.05 }),
       h(Chart, { ...common, title: "Memory", valueOf: (sample) => sample.memory, text: bytesText, least: 2 ** 20 })) :
       h(Quiet, null, "There are no samples of CPU and memory for this time."),
+    requests.length > 0 && h(RequestCharts, { ...common, requests }),
     data.samples.length > 0 && h("p", { className: "quiet" },
       h("select", { value: span, "aria-label": "Time span of the charts", onChange: (event) => setSpan(Number(event.target.value)) },
         [[HOUR, "up to 1 h"], [6 * HOUR, "up to 6 h"], [DAY, "up to 24 h"]].map(([value, name]) => h("option", { key: value, value }, name))),

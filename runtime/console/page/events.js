@@ -32,12 +32,12 @@ function FilterBar({ filters }) {
 // It follows the log until the reader asks for older events; then it stays, so that it has no gap.
 function Records({ cluster, at, asked }) {
   const [held, hold] = useState(null);  // {records, next, index}
-  const newest = useData(!held && `data/events?count=100${at ? "&before=" + (cluster.index + 1) : ""}${asked}`, cluster.index);
+  const newest = useData(!held && `data/events?fields=1&count=100${at ? "&before=" + (cluster.index + 1) : ""}${asked}`, cluster.index);
   const [error, setError] = useState("");
   const named = useNames(cluster);
   const page = held || newest.data;
   if (!page) return newest.error ? h(Trouble, { error: newest.error }) : h(Quiet, null, "Reading the log …");
-  const more = () => load(`data/events?count=200&before=${page.next}${asked}`).then((found) => {
+  const more = () => load(`data/events?fields=1&count=200&before=${page.next}${asked}`).then((found) => {
     setError("");
     hold({ records: [...page.records, ...found.records], next: found.next, index: held?.index ?? cluster.index });
   }, (why) => setError(why.message));

@@ -36,6 +36,8 @@ export const FILE_COLUMNS = [
   { name: "Name", of: (row) => row.name },
   { name: "Kind", of: (row) => row.kind },
   { name: "Created", of: (row) => row.created, show: (row) => timeText(row.created), narrow: true },
+  { name: "Version", of: (row) => row.version || 1, number: true },
+  { name: "Replaced", of: (row) => row.replaced || "", show: (row) => row.replaced && timeText(row.replaced), narrow: true, optional: true },
   USED_BY,
 ];
 export function filesOf(cluster, uses) {

@@ -96,9 +96,9 @@ function Verdict({ status: { problems, note, error } }) {
   return h("h1", { className: "state " + (problems.some((each) => each.severity === "critical") ? "bad" : "waits") }, counted(problems.length, "problem"));
 }
 
-export function Overview({ cluster, status, at, error }) {
+export function Overview({ cluster, status, at }) {
   return h(Fragment, null,
-    h(Verdict, { status }), status.error !== error && h(Trouble, { error: status.error }),
+    h(Verdict, { status }), h(Trouble, { error: status.error }),
     status.note && h(Quiet, null, "This list may be incomplete: " + status.note + "."),
     h(Problems, { problems: status.problems, cluster, at }),
     h(Figures, { cluster }),

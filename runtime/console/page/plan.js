@@ -1,10 +1,11 @@
 // The plan for going back to the moment shown, and the command that does it. The console itself changes nothing.
-import { Command, Fragment, Link, Quiet, Trouble, counted, h, setQuery, sortedBy, useData, useTick, withQuery } from "./base.js";
+import { Command, Fragment, Link, Quiet, Trouble, counted, h, setQuery, sortedBy, useData, withQuery } from "./base.js";
 import { Fields } from "./changes.js";
+import { useCluster } from "./cluster.js";
 import { inZone, timeText, zoneText } from "./moments.js";
 
-function Scope({ cluster, stack, service }) {
-  const services = [...cluster.services, ...useData("data/cluster?brief=1", useTick(3)).data?.services ?? []];  // of then, and of now
+function Scope({ cluster, present, stack, service }) {
+  const services = [...cluster.services, ...present?.services ?? []];
   const names = (list, chosen) => sortedBy([...new Set([...list, chosen])].filter((name) => name), (name) => name);
   const group = (label, kind, list) => h("optgroup", { label }, list.map((name) => h("option", { key: name, value: `${kind}/${name}` }, `${kind} ${name}`)));
   const choose = ({ target }) => {
@@ -39,10 +40,11 @@ function Steps({ plan, scope }) {
 export function Plan({ cluster, at, query }) {
   const scope = { stack: query.get("stack"), service: query.get("stack") ? null : query.get("service") };
   const path = at && withQuery("data/plan", { at: cluster.index, ...scope });
-  const plan = useData(path, useTick(3));  // it leads from the present, which `cluster` does not follow
+  const { cluster: present, error } = useCluster(null);  // a plan leads from there
+  const plan = useData(present && path, present?.index);
   if (!at) return h(Fragment, null, h("h1", null, "Plan for going back"), h(Quiet, null, "Choose a moment with the slider, or type a time."));
   return h(Fragment, null,
     h("h1", null, `Plan for going back to ${timeText(cluster.time)} ${zoneText(cluster.time)}`),
-    h(Scope, { cluster, ...scope }),
+    h(Scope, { cluster, present, ...scope }), h(Trouble, { error }),
     plan.path !== path ? h(Quiet, null, "Planning …") : plan.error ? h(Trouble, { error: plan.error }) : h(Steps, { plan: plan.data, scope }));
 }

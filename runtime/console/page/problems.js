@@ -13,14 +13,14 @@ function linkTo(problem) {
 }
 
 function Problem({ problem, time }) {
-  const { kind, id, since } = problem;
+  const { id, since } = problem, kind = problem.kind === "route" ? "service" : problem.kind;  // that has the route
   return h("li", { className: problem.severity },
-    h("p", null, h("span", { className: "tag" }, problem.severity), " ", kind, " ",
+    h("p", null, h("span", { className: "tag" }, problem.severity), " ", problem.kind, " ",
       h("b", null, kind !== "cluster" && linkTo(problem)), ": ", h("b", null, inZone(problem.what))),
     problem.why && h("p", null, inZone(problem.why)),
     h("p", { className: "quiet" }, since && `since ${timeText(since)} (${spanText(time - Date.parse(since))}) `,
       h("span", { className: "links" }, h(Joined, { by: " · ", of: [
-        (kind === "service" || kind === "node") && h(Link, { to: "why", id: `${kind}/${id}` }, "Why"),
+        ["service", "node", "volume"].includes(kind) && h(Link, { to: "why", id: `${kind}/${id}` }, "Why"),
         kind === "service" && h(Link, { to: "service", id, more: { tab: "output" } }, "Output"),
         since && h(Link, { to: "compare", more: { from: new Date(Date.parse(since) - 3600_000).toISOString() },
           title: "From an hour before the problem began" }, "What changed"),

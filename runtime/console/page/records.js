@@ -26,7 +26,8 @@ function Subject({ event }) {
 function EventLine({ event, named }) {
   const text = (event.text || "").startsWith(event.name + ": ") ? event.text.slice(event.name.length + 2) : event.text;
   const hasSubject = Boolean(event.name || event.about || !text);  // a bare id adds nothing to a text
-  return h("p", null, event.type, hasSubject && " ", hasSubject && h(Subject, { event }), text && text !== event.name && ": " + named(text));
+  return h("p", null, event.type, hasSubject && " ", hasSubject && h(Subject, { event }), text && text !== event.name && ": " + named(text),
+    event.fields && `; changed: ${event.fields}`);
 }
 
 export function EventLines({ events, named }) {

@@ -1,5 +1,5 @@
 // HTTP routes, the certificates of their hosts, and the entry nodes that serve them.
-import { Fragment, Link, Quiet, State, Trouble, h, useData, useTick, withQuery } from "./base.js";
+import { Fragment, Link, Quiet, State, Trouble, h, millisecondsText, rateText, shareText, useData, useTick, withQuery } from "./base.js";
 import { inZone, timeText } from "./moments.js";
 import { List, ServiceLinks, Table } from "./table.js";
 
@@ -8,7 +8,9 @@ function conditionOf(route, service, status, isLive) {
   if (route.error) return "error";
   if (route.options.includes("maintenance")) return "maintenance";
   if (!service.running) return "no tasks";
-  if (status.problems?.some((problem) => problem.code === "route-errors" && problem.id === service.id)) return "failing";
+  const has = (code) => status.problems?.some((problem) => problem.code === code && problem.id === service.id);
+  if (has("route-errors")) return "failing";
+  if (has("route-slow")) return "slow";
   return isLive ? "serving" : "unknown";
 }
 
@@ -18,11 +20,19 @@ export function useRoutes({ cluster, status, at }) {
   const isLive = !at && !error && !data?.note;
   const services = new Map(cluster.services.map((service) => [service.id, service]));
   const certificates = new Map((data?.certificates || []).map((each) => [each.name, each]));
+  const counted = useData(!at && data?.routes.length > 0 && "data/requests", useTick(at ? 0 : 5));
+  const requests = new Map((!at && counted.data ? counted.data.routes : []).map((each) => [each.key, each]));
   const rows = (data?.routes || []).filter((route) => services.has(route.service)).map((route) => ({
     ...route, id: route.place, services: [services.get(route.service)], condition: conditionOf(route, services.get(route.service), status, isLive),
-    certificate: route.https !== "off" && certificates.get(route.place.split("/")[0]),
+    requests: requests.get(route.key), certificate: route.https !== "off" && certificates.get(route.place.split("/")[0]),
   }));
-  return { ...data, rows, error };
+  return { ...data, rows, error, note: data?.note || (!at && counted.data?.note) };
+}
+
+// Of the last minute, for all hosts and paths of the route.
+function requestColumn(name, valueOf, text) {
+  return { name, of: ({ requests }) => (requests?.requests ? valueOf(requests) : -1), number: true, optional: true,
+    show: ({ requests }) => requests?.requests > 0 && text(valueOf(requests)) };
 }
 
 export const ROUTE_COLUMNS = [
@@ -31,6 +41,9 @@ export const ROUTE_COLUMNS = [
   { name: "Service", of: (row) => row.services[0].name, show: (row) => h(ServiceLinks, { services: row.services }) },
   { name: "Port", of: (row) => row.port, number: true },
   { name: "Tasks", of: ({ services: [service] }) => `${service.running}/${service.desired}`, number: true },
+  requestColumn("Requests", (each) => each.rate, rateText),
+  requestColumn("5xx", (each) => each.failed / each.requests, shareText),
+  ...[50, 95, 99].map((part) => requestColumn("p" + part, (each) => each["p" + part], millisecondsText)),
   { name: "HTTPS", of: (row) => row.https },
   { name: "Certificate", of: (row) => row.certificate?.state || "", optional: true, narrow: true,
     show: (row) => row.certificate && h(State, { value: row.certificate.state }) },

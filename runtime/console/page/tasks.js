@@ -9,7 +9,7 @@ function endText(task) {
   return parts.filter((part) => part).join(", ");
 }
 
-export function taskName(task) { return [task.serviceName || task.service, task.slot || task.nodeName].filter((part) => part).join("."); }
+export function taskName(task) { return [task.serviceName || task.service, task.isGlobal ? task.nodeName : String(task.slot)].filter((part) => part).join("."); }
 
 const COLUMNS = [
   { name: "Task", of: taskName, show: (row) => h(Link, { to: "why", id: "task/" + row.id, title: "Why " + row.id }, taskName(row)) },

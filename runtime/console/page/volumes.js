@@ -72,7 +72,7 @@ export function Volume({ cluster, status, at, id }) {
   return h(Fragment, null, h(Title, { kind: "Cluster volume" }, volume.name), note && h("p", { className: "warning" }, note),
     h(Problems, { problems: status.problems?.filter((problem) => problem.id === volume.id), cluster, at }),
     h(Facts, { of: {
-      "Data on": nodesText(volume), Availability: volume.availability, Size: volume.used > 0 && `${bytesText(volume.used)} of ${bytesText(volume.size)}`,
+      "Data on": h(Link, { to: "why", id: "volume/" + volume.id, title: "Why" }, nodesText(volume) || "no node yet"), Availability: volume.availability, Size: volume.used > 0 && `${bytesText(volume.used)} of ${bytesText(volume.size)}`,
       "Used by": USED_BY.show(volume), Backup: backupText(volume), Problem: inZone(volume.problem || ""),
     } }),
     h("h2", null, "Copies"), h(Table, { columns: COPY_COLUMNS, rows: volume.copies, empty: "No other node has a copy." }),

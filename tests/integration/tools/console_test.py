@@ -128,7 +128,7 @@ class ConsoleTest(ConsoleCase):
 
     def test_a_key_opens_the_console_of_the_command(self):
         environment = dict(os.environ, SKEIN_HOST=f"unix://{self.node.exec_root}/control.sock")
-        command = [binary("skein"), "console"]
+        command = ["nsenter", "--net=/run/netns/" + self.node.netns, binary("skein"), "console"]
         with subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, text=True) as shown:
             url = shown.stdout.readline().split()[1]
             self.assertEqual(self.node.curl("-o", "/dev/null", "-w", "%{http_code}", url.split("?")[0])[1], "403")
@@ -138,6 +138,17 @@ class ConsoleTest(ConsoleCase):
             self.assert_no_complaints()
             shown.terminate()
         wait_until(lambda: self.node.curl(url)[0] == 7, "the port is closed")
+
+    def test_the_address_of_the_command_works_where_it_was_typed(self):
+        elsewhere = ["nsenter", "--net=/run/netns/" + self.lab.outside()]
+        command = [*elsewhere, binary("skein"), "--host", f"unix://{self.node.exec_root}/control.sock", "console"]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as shown:
+            self.addCleanup(shown.kill)
+            url = shown.stdout.readline().split()[1]
+            fetched = subprocess.run([*elsewhere, "curl", "-sf", "--noproxy", "*", "--cookie", "", url,
+                                      url.split("?")[0] + "data/cluster"], capture_output=True, check=True)
+            self.assertIn(b'"nodes"', fetched.stdout)
+            shown.terminate()
 
 
 if __name__ == "__main__":

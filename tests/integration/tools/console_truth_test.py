@@ -7,6 +7,7 @@ import shell_image
 from browser import Browser
 from console_case import ENTER, ConsoleCase
 from lab import Lab, wait_until
+from route_lab import route_labels
 
 ADDRESS = "127.0.0.1:8000"  # in a network namespace of the test's own
 
@@ -194,6 +195,43 @@ class ConsoleTruthTest(ConsoleCase):
         self.click("Services")
         self.has("tr", "shop")
         self.assertEqual(self.value("search"), "")
+
+    def test_changes_are_named_without_their_values(self):
+        self.node.docker("secret", "create", "key", "-", typed="one")
+        self.node.skein("secret", "update", "key", "-", typed="two")
+        self.open("files?filter=key")
+        self.has("td[data-name='Version']", "2")
+        self.has("td[data-name='Replaced']", ":")
+        self.shell("once", "true", "--mode", "replicated-job", "--env", "PASSWORD=hush1")
+        self.addCleanup(self.node.docker, "service", "rm", "once")
+        self.node.docker("service", "update", "--detach", "--env-add", "PASSWORD=hush2", "once")
+        self.open("events?filter=type%3DServiceUpdated")
+        self.has(".chain li", "once", "changed: env[PASSWORD]")
+        self.open("service/once")
+        self.has("td[data-name='Task']", "once.0")
+
+    def test_routes_show_their_requests(self):
+        self.node.create("busy", *route_labels(host="busy.test", port=80, https="off"))
+        self.addCleanup(self.node.docker, "service", "rm", "busy")
+        wait_until(lambda: self.node.curl("-f", "-H", "Host: busy.test", "http://127.0.0.1/")[0] == 0, "an answer", 60)
+        self.open("routes")
+        self.has("tr", "busy.test", "/s", "%", "ms")
+        self.open("service/busy")
+        for title in ("Requests", "Errors (5xx)", "Time (p95)"):
+            self.has("figure", title)
+        self.has("figure line.deployment", "busy changed by root")
+
+    def test_a_first_script_that_fails_is_loaded_again_and_a_key_finds_a_search(self):
+        self.browser.devtools("Network.enable")
+        self.browser.devtools("Network.setBlockedURLs", urls=["*/base.js"])
+        self.addCleanup(self.browser.devtools, "Network.setBlockedURLs", urls=[])
+        self.browser.open("about:blank")
+        self.open()
+        self.shows("Loading")
+        self.browser.devtools("Network.setBlockedURLs", urls=[])
+        self.shows("nodes ready")
+        self.browser.press("/")
+        wait_until(lambda: self.browser.run("return document.activeElement.id") == "search", "the field has the focus")
 
     def test_a_link_on_another_site_opens_the_page(self):
         self.browser.open(f"data:text/html,<a href='{self.url}/'>console</a>")

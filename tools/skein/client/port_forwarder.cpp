@@ -87,7 +87,7 @@ void PortForwarder::accept(const Listener& listener) {
   if (pair.container.socket && copy_to_client(pair)) pairs_.push_back(std::move(pair));
 }
 
-bool PortForwarder::turn() {
+bool PortForwarder::turn(int until) {
   std::vector<pollfd> fds;
   for (const Pair& pair : pairs_) {
     fds.push_back(wanted(pair.client, pair.container));
@@ -95,7 +95,9 @@ bool PortForwarder::turn() {
   }
   for (const Listener& listener : listeners_)
     fds.push_back({pairs_.size() < kForwardedMax ? listener.socket.get() : -1, POLLIN, 0});
+  fds.push_back({until, POLLIN, 0});
   if (::poll(fds.data(), fds.size(), -1) < 0) return errno == EINTR;
+  if (fds.back().revents != 0) return false;
   std::size_t at = 0;
   for (auto pair = pairs_.begin(); pair != pairs_.end(); at += 2) {
     bool goes_on = true;

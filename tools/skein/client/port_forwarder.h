@@ -23,8 +23,9 @@ class PortForwarder {
   explicit PortForwarder(std::function<void()> on_broken) : on_broken_{std::move(on_broken)} {}
 
   void add(UniqueFd listener, Open open) { listeners_.push_back({std::move(listener), std::move(open)}); }
-  // Waits until a socket is ready or a signal comes, and does what is possible without blocking. False: poll() failed.
-  bool turn();
+  // Waits until a socket is ready or a signal comes, and does what is possible without blocking. False: poll() failed,
+  // or the descriptor `until` is readable.
+  bool turn(int until = -1);
 
  private:
   struct Listener {
