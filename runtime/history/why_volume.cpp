@@ -25,7 +25,7 @@ std::string with_step(Narrator& narrator, const Record& record, const Event& eve
 
 // With the drain that has caused it, if that is known.
 std::string move_clause(Narrator& narrator, const Record& begun, const std::string& id) {
-  const std::string deed = narrator.deed(begun, id);
+  std::string deed = narrator.deed(begun, id);
   if (begun.origin().cause().kind() != Cause::NODE_DRAINED) return deed;
   const std::string drain = narrator.clause(narrator.facts().cause_of(begun, {}, nullptr));
   return drain.empty() ? deed : drain;

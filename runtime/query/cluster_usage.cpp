@@ -85,6 +85,7 @@ ClusterUsage read_cluster_usage(Gateway& gateway, const UsageRequest& request, c
   std::ranges::stable_sort(nodes, {},
                            [](const NodePtr& node) -> const std::string& { return node->description().hostname(); });
   std::vector<UsageQuestion> questions;
+  questions.reserve(nodes.size());
   for (const NodePtr& node : nodes) questions.push_back({node, request});
   std::vector<Result<NodeUsage>> answers = ask_nodes_for_usage(gateway, questions, wait);
   ClusterUsage all;

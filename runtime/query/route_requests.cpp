@@ -112,6 +112,7 @@ Result<RequestAnswer> search_route_requests(Gateway& gateway, const RequestQuest
   ClusterRequestSearch all{question.tail()};
   for (int page = 1; !open.empty(); ++page) {
     std::vector<UsageQuestion> questions;
+    questions.reserve(open.size());
     for (const NodeRequests& node : open) questions.push_back(node.question);
     std::vector<Result<NodeUsage>> pages = ask_nodes_for_usage(gateway, questions);
     std::vector<NodeRequests> further;

@@ -47,6 +47,7 @@ std::vector<Result<NodeUsage>> ask_nodes_for_usage(Gateway& gateway, const std::
   }
   const auto deadline = std::chrono::steady_clock::now() + wait;
   std::vector<Result<NodeUsage>> answers;
+  answers.reserve(questions.size());
   for (std::size_t at = 0; at < questions.size(); ++at)
     answers.push_back(inflows[at] ? read_node_usage(*inflows[at], deadline)
                                   : Result<NodeUsage>{invalid(why_no_usage(*questions[at].node, has_leader))});

@@ -99,11 +99,11 @@ Listing used_table(std::vector<TopRow> rows, const std::string& kind, std::size_
 // `kind`: "nodes", "services", "tasks" or "routes".
 int show_top_table(Session& session, const ClusterUsage& usage, const std::string& kind, std::size_t rows_max,
                    const ListingOptions& options) {
-  std::vector<TopRow> rows = top_rows(usage, kind);
+  const std::vector<TopRow> rows = top_rows(usage, kind);
   const std::size_t count = kind == "routes" ? static_cast<std::size_t>(usage.routes_size()) : rows.size();
-  const int code = session.show(kind == "routes" ? route_top_table(usage, rows_max, session.console.now())
-                                                 : used_table(std::move(rows), kind, rows_max),
-                                options);
+  const int code = session.show(
+      kind == "routes" ? route_top_table(usage, rows_max, session.console.now()) : used_table(rows, kind, rows_max),
+      options);
   if (count > rows_max)
     session.console.out << printable("and {} more; see \"skein top --only {}\"\n", count - rows_max, kind);
   return code;

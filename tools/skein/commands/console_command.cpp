@@ -31,7 +31,8 @@ int open_console(Session& session) {
   if (!opened) return session.fail(opened.refusal());
   PortForwarder forwarder{[] {}};  // the page says so, and asks again
   forwarder.add(std::move(listener), [&](std::string& early) {
-    if (!opened && !(opened = open())) return UniqueFd{};
+    if (!opened) opened = open();
+    if (!opened) return UniqueFd{};
     Result<UniqueFd> connection = session.engine().upgrade("/skein/v1/console/connections", name, early);
     if (!connection) session.fail(connection.refusal());
     return connection ? std::move(*connection) : UniqueFd{};
