@@ -1,5 +1,6 @@
 // The calls of ControlService that disclose what tasks have printed, and the requests to routes.
 #include <algorithm>
+#include <set>
 
 #include "events/domain/spec/route_labels.h"
 #include "runtime/api/access_objects.h"
@@ -26,6 +27,22 @@ std::vector<ServicePtr> services_with_host(Gateway& gateway, const std::string& 
   std::erase_if(services,
                 [&](const ServicePtr& each) { return std::ranges::none_of(route::routes_of(each->spec()), has_host); });
   return services;
+}
+
+// Those that have had a host, and were removed or have another one now.
+Result<std::vector<ServicePtr>> former_services_in(Gateway& gateway, const RequestAnswer& answer,
+                                                   const std::vector<ServicePtr>& present,
+                                                   const std::function<bool()>& gone) {
+  std::set<std::string> seen{""};
+  for (const ServicePtr& service : present) seen.insert(service->id());
+  std::vector<ServicePtr> former;
+  for (const LoggedRequest& request : answer.requests()) {
+    if (!seen.insert(request.service_id()).second) continue;
+    const Result<ServicePtr> service = service_as_last_seen(gateway, request.service_id(), gone);
+    if (!service) return service.refusal();
+    if (*service) former.push_back(*service);
+  }
+  return former;
 }
 
 }  // namespace
@@ -79,7 +96,13 @@ Result<RequestAnswer> ControlService::search_requests(const grpc::ServerContext&
     return may.refusal();
   if (!gateway) return no_manager(ports_.node.state());
   if (!services) return services.refusal();
-  return search_route_requests(*gateway, question, services->ids());
+  Result<RequestAnswer> answer = search_route_requests(*gateway, question, services->ids());
+  if (!answer || !question.service().empty()) return answer;
+  const auto former = former_services_in(*gateway, *answer, services->newest, gone(context, gateway));
+  if (!former) return former.refusal();
+  if (former->empty()) return answer;
+  const Result<void> may = admit_for_services(context, kRequestsCall, *former);
+  return may ? std::move(answer) : may.refusal();
 }
 
 }  // namespace skein

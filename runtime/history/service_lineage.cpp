@@ -47,6 +47,12 @@ std::vector<std::string> ServiceLineage::ids() const {
   return names | std::views::keys | std::ranges::to<std::vector>();
 }
 
+Result<ServicePtr> service_as_last_seen(Gateway& gateway, const std::string& id, const std::function<bool()>& gone) {
+  ServicePtr service;
+  gateway.read([&](const View& view) { service = view.service(id); });
+  return service ? service : before_its_removal(gateway, id, gone);
+}
+
 Result<ServiceLineage> lineage_of_service(Gateway& gateway, const std::string& typed,
                                           const std::function<bool()>& gone) {
   Result<ServicePtr> found = ServicePtr{};

@@ -18,6 +18,9 @@ struct ServiceLineage {
   std::vector<std::string> ids() const;
 };
 
+// As it is, or as it was before its removal; null: the log does not have it any more.
+Result<ServicePtr> service_as_last_seen(Gateway& gateway, const std::string& id, const std::function<bool()>& gone);
+
 // An id stands for that service alone. Refused: as View::find_service().
 Result<ServiceLineage> lineage_of_service(Gateway& gateway, const std::string& typed,
                                           const std::function<bool()>& gone);

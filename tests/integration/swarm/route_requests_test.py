@@ -107,6 +107,10 @@ class RouteRequestsTest(unittest.TestCase):
         for words in (["private"], [host], []):
             self.logs(*words, status=1)
             self.assertIn("on what has the label tier=vault", self.one.stderr)
+        self.site("former", "--label", "tier=vault")
+        self.one.docker("service", "rm", "former")
+        self.logs("former.test", status=1)
+        self.assertIn("on what has the label tier=vault", self.one.stderr)
         self.one.docker("service", "update", "--detach", "--label-rm", "tier", "private")
         self.assertEqual(self.paths("private"), ["/login"])
         self.assertNotIn(b"hush", self.stored(self.one))
