@@ -131,7 +131,8 @@ class KeptOutputTest(unittest.TestCase):
                                   ("many", "| end", 4)):
             self.wait_for(name, text, count)
         self.assertNotIn("1", self.logs("--raw", "rotated").split())
-        self.assertRegex(one.stderr, r"^skein: the output of task \w{12} on node2 before \S+Z is gone: the log was rot")
+        self.assertRegex(one.stderr, r"^skein: the output of task \w{12} \(rotated\.1\) on node2 before \S+Z is gone: "
+                                     "the log was rot")
         self.assertEqual((self.logs("--raw", "--tail", "1", "rotated"), one.stderr), ("end", ""))
 
         self.forget("large")
