@@ -38,7 +38,7 @@ def grpc_message(operation: Operation) -> tuple[str, bytes]:
     name, _, variant = operation["path"].partition("?")
     call, _, command = name.partition("/")
     message = {"": b"", "repair": b"\x10\x01", "rollback": b"\x20\x01", "confirmed": _field(7, b"plan"),
-               "restore": b"\x08\x01", "reconnect": b"\x08\x04"}[variant]
+               "restore": b"\x08\x01", "reconnect": b"\x08\x04", "REQUESTS": b"\x08\x0a"}[variant]
     if command:
         with open(os.path.join(REPOSITORY, "events", "proto", "commands.proto"), encoding="utf-8") as file:
             number, = re.findall(r"^    %s \w+ = (\d+);" % command, file.read(), re.MULTILINE)

@@ -136,10 +136,16 @@ class RulesTest(unittest.TestCase):
         wait_until(lambda: logged() == asked, lambda: (asked - logged(), logged() - asked))
 
     def test_every_call_that_is_no_get_has_a_rule(self):
-        without = {operation["action"] for operation in operations.all_operations()
+        without = {operation["path"] if operation["action"] == "console" else operation["action"]
+                   for operation in operations.all_operations()
                    if operation["method"] not in ("GET", "HEAD", "gRPC") and operation["effect"] in ("read", "quiet")}
-        # "ping" opens a connection for gRPC calls, each of which has its own word.
-        self.assertEqual(without, {"container wait", "ping"})
+        # The last two open a connection for gRPC calls or pages, each of which has its own word.
+        connections = "/skein/v1/console/connections"
+        self.assertEqual(without, {"container wait", "ping", connections})
+        answer = subprocess.run(["curl", "-s", "--unix-socket", self.node.exec_root + "/docker.sock", "-H",
+                                 "Upgrade: tcp", "--json", json.dumps({"Key": "k" * 25}), "http://x" + connections],
+                                capture_output=True, text=True, check=True)
+        self.assertIn("this console is closed", answer.stdout)
 
     def test_the_commands_of_both_clients_are_stopped_by_their_words(self):
         for typed, word in BOTH_CLIENTS.items():
