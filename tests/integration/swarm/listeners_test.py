@@ -65,7 +65,8 @@ class ListenersTest(unittest.TestCase):
     @classmethod
     def open_console(cls, node):
         shown = cls.enterClassContext(subprocess.Popen(
-            [binary("skein"), "console"], stdout=subprocess.PIPE, text=True,
+            ["nsenter", "--net=/run/netns/" + node.netns, binary("skein"), "console"],
+            stdout=subprocess.PIPE, text=True,
             env=dict(os.environ, SKEIN_HOST="unix://%s/control.sock" % node.exec_root)))
         cls.addClassCleanup(shown.terminate)
         url, port, key = re.search(r"(http://127.0.0.1:(\d+))/\?key=(\w+)", shown.stdout.readline()).groups()
@@ -83,7 +84,8 @@ class ListenersTest(unittest.TestCase):
                                      capture_output=True, text=True).stdout.splitlines()
             its = [line for line in sockets if "pid=%d," % node.process.pid in line]
             ports = {int(line.split()[3].rpartition(":")[2]) for line in its}
-            self.assertEqual(ports - OF_THE_CLUSTER, {int(each.url.rpartition(":")[2]) for each in own.values()})
+            self.assertEqual(ports - OF_THE_CLUSTER,
+                             {int(own[name].url.rpartition(":")[2]) for name in own.keys() - {"skein console"}})
 
     def test_each_answer_restricts_a_browser(self):
         def check(node, listener):
