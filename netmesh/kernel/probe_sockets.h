@@ -1,7 +1,7 @@
 // ProbeSockets: a socket for the probes of the tunnel on each of its devices.
 //
-// They have a thread of their own. Behind the programs that configure WireGuard, probes would be late on a busy
-// machine, and a path that seems late is configured again. Threads: any but its own, on which the callbacks run.
+// They have a thread of their own, because waiting for `wg` would delay probes until a working path looks dead.
+// Threads: any but its own, on which the callbacks run.
 #pragma once
 #include <functional>
 #include <map>

@@ -22,8 +22,8 @@ class LocalConsole {
   using Guard = std::function<HttpServer::Options(Answer)>;  // ListenerGuard::for_own_login()
   LocalConsole(const Console& console, Guard guard) : console_{console}, guard_{std::move(guard)} {}
 
-  // Both upgrade their connection, and have the body {"Key": "...", "Port": "41231"}. The console is open while that of
-  // the first lasts. That of the second is a browser's; the answers come in frames, as those of `port-forward`.
+  // Both upgrade their connection, and have the body {"Key": "...", "Port": "41231"}. The first keeps the console open
+  // until it is closed. The second carries one connection of a browser, with answers in frames as for `port-forward`.
   static constexpr std::array kOperations{
       Operation{"POST", "/skein/v1/console", "console", Effect::act, {}, Body::json},
       Operation{"POST", "/skein/v1/console/connections", "console", Effect::quiet, {}, Body::json}};

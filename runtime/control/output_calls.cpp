@@ -15,7 +15,7 @@ namespace {
 
 constexpr const char* kRequestsCall = "Survey?REQUESTS";
 
-// Those whose requests a search without a service may show.
+// The services whose requests a search for this host may show.
 std::vector<ServicePtr> services_with_host(Gateway& gateway, const std::string& host) {
   const std::string wildcard = "*" + host.substr(std::min(host.find('.'), host.size()));
   const auto has_host = [&](const RouteSpec& route) {
@@ -29,7 +29,7 @@ std::vector<ServicePtr> services_with_host(Gateway& gateway, const std::string& 
   return services;
 }
 
-// Those that have had a host, and were removed or have another one now.
+// The services in `answer` that are not in `present`: they were removed, or have changed their host.
 Result<std::vector<ServicePtr>> former_services_in(Gateway& gateway, const RequestAnswer& answer,
                                                    const std::vector<ServicePtr>& present,
                                                    const std::function<bool()>& gone) {

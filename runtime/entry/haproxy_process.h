@@ -48,7 +48,7 @@ class HaproxyProcess {
   std::string folder_;
   const Gate& gate_;
   ProcessName master_;
-  // A reload cannot pass a descriptor. So a master without the pipe hands its sockets on, and becomes this.
+  // A master that lacks the pipe and finishes its connections. It is replaced, because a reload cannot add the pipe.
   ProcessName former_;
   bool logs_requests_ = false;
   bool is_child_ = false;

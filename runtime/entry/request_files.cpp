@@ -108,7 +108,7 @@ class RequestPage {
 
 std::int64_t RequestFiles::file_bytes() const { return std::min(kRequestFileBytesMax, budget_.bytes / kFilesOfBudget); }
 
-// With the time as its least position, a file follows also those that have all expired.
+// A position is at least the time, so positions keep rising after all files have expired.
 bool RequestFiles::begin_file(WallTime now) {
   file_.reset();
   if (::mkdir(folder_.c_str(), 0700) != 0 && errno != EEXIST) return false;
@@ -142,7 +142,7 @@ bool RequestFiles::trim(WallTime now) {
   for (const RequestFile& file : files) bytes += file.size;
   for (const RequestFile& file : files) {
     if (bytes <= budget_.bytes && now.ns - file.written_ns < budget_.age_ns) return true;
-    // It keeps its time, and needs no free space.
+    // The emptied file becomes the marker. It keeps its time, and renaming needs no free space.
     const UniqueFd fd{::open(file.path.c_str(), O_WRONLY | O_TRUNC | O_CLOEXEC)};
     const timespec time{file.written_ns / kSecondNs, file.written_ns % kSecondNs};
     ::futimens(fd.get(), std::array{time, time}.data());

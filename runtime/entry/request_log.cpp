@@ -52,7 +52,7 @@ RequestLog::~RequestLog() {
   searcher_.close();
 }
 
-// Each route counts as gone until follow() names it.
+// Rebuilds the last day's figures. Each route is marked as removed until follow() receives it.
 void RequestLog::count_stored() {
   const WallTime now = clock_.now();
   read_requests_since(folder_, WallTime{now.ns - usage::kCoarseSpanNs}, [&](std::string_view line) {
@@ -64,7 +64,7 @@ void RequestLog::count_stored() {
   });
 }
 
-// A route that has gone is remembered for its last requests, which may have to stay unlogged.
+// A removed route is kept for an hour, so that `log=off` still applies to its last requests.
 void RequestLog::follow(std::shared_ptr<const RouteChanges> changes) {
   owner_.post([this, changes = std::move(changes)] {
     drain();

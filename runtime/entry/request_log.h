@@ -1,7 +1,7 @@
 // RequestLog: reads the lines that HAProxy writes for requests, counts them by route, and stores them.
 //
 // HAProxy writes to a pipe that outlives the daemon, and never waits: what does not fit is lost, and named as a gap.
-// Without requests there is no thread. Threads: any; a pool with one place owns the state, and searches have another.
+// Without requests there is no thread. Threads: any; one worker thread owns the state, and another runs searches.
 // Design: docs/dev/design/requests.md.
 #pragma once
 #include <cstdint>

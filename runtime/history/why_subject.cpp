@@ -229,7 +229,7 @@ std::vector<std::string> services_mounting(const View& view, const std::string& 
   return names;
 }
 
-// A name is that of a plain volume before it is the prefix of an id.
+// The name of a plain volume takes precedence over the prefix of a cluster volume's id.
 Result<WhySubject> volume_subject(const View& view, const std::string& typed) {
   const Result<Object> found = view.find(Aggregate::volume, typed);
   const std::vector<const VolumeHome*> homes = volume_homes::of_volume(*view.storage(), typed);

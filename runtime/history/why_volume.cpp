@@ -45,7 +45,7 @@ std::string failover_clause(Narrator& narrator, const Record& record, const Even
   return fmt::format("it failed over{}, after {} went down", when, opening.from_hostname());
 }
 
-// Why the owner is the owner; empty if the log does not have that any more.
+// Why the volume is on its node; empty if those records were dropped.
 std::string owner_clause(Narrator& narrator, const ClusterVolume& volume) {
   LogFacts& facts = narrator.facts();
   const RecordPtr changed = facts.last_with(Event::kVolumeOwnerChanged, volume.id());

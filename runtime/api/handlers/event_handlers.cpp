@@ -82,7 +82,7 @@ bool wanted(const EventQuestion& question, const Notice& notice) {
          (!question.until || notice.at_ns <= question.until->ns);
 }
 
-constexpr const char* kEventsLost = "events_lost";  // passes all filters, because the lost ones might have
+constexpr const char* kEventsLost = "events_lost";  // passes all filters: a lost event may have matched
 
 // What happened on this node, put between what the log tells.
 class Telling {

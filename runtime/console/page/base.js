@@ -176,7 +176,7 @@ export function severityOf(state) {
 // ---- small elements ----
 
 export function State({ value, severity }) { return h("span", { className: "state " + (severity ?? severityOf(value)) }, value); }
-export const FrameError = React.createContext();  // stands above the page, which does not repeat it
+export const FrameError = React.createContext();  // the error shown above the page; Trouble omits it
 export function Trouble({ error }) {
   const shown = React.useContext(FrameError);
   return error && error !== shown ? h("p", { className: "error", role: "alert" }, error) : null;

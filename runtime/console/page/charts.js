@@ -44,7 +44,7 @@ function Chart({ title, samples, step, valueOf, text, least, begin, end, deploym
     h(Axis, { begin, end, most: 4 }));
 }
 
-// A step that has samples of the tasks, but no requests, had none.
+// The rate is 0 in steps that have samples of tasks, but none of requests.
 function RequestCharts({ requests, samples, ...common }) {
   const stepOf = (sample) => Math.floor(sample.time / common.step);
   const busy = new Set(requests.map(stepOf));

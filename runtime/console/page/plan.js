@@ -40,7 +40,7 @@ function Steps({ plan, scope }) {
 export function Plan({ cluster, at, query }) {
   const scope = { stack: query.get("stack"), service: query.get("stack") ? null : query.get("service") };
   const path = at && withQuery("data/plan", { at: cluster.index, ...scope });
-  const { cluster: present, error } = useCluster(null);  // a plan leads from there
+  const { cluster: present, error } = useCluster(null);  // a plan starts from the present state
   const plan = useData(present && path, present?.index);
   if (!at) return h(Fragment, null, h("h1", null, "Plan for going back"), h(Quiet, null, "Choose a moment with the slider, or type a time."));
   return h(Fragment, null,

@@ -43,7 +43,7 @@ void WholeSwarm::change_role(TestHost& at) {
   at.read([&](const View& view) { node = view.node(host.id()); });
   const bool demotes = node && node->spec().role() == MANAGER;
   if (!node || (demotes && (!lost_.empty() || !all_know_another(host.id())))) return;
-  if (is_healthy_ && !demotes && host.manages()) return;  // it would vote and then restart, which is a real absence
+  if (is_healthy_ && !demotes && host.manages()) return;  // it would restart as a voter: a real outage
   struck(!demotes ? "worker promoted" : &host == swarm_.leader() ? "leader demoted" : "manager demoted", host);
   ask(at, with_role(*node, demotes ? WORKER : MANAGER), {}, {});
   leaving_.erase(host.id());
