@@ -25,7 +25,7 @@ namespace {
 
 constexpr int kSettleAttempts = 1500;
 constexpr std::chrono::milliseconds kSettlePause{1};
-constexpr std::size_t kOpenTablesMax = 20;  // each has one of the descriptors of low_descriptors.h
+constexpr std::size_t kOpenTablesMax = 20;  // libnftables takes only descriptors below 1024
 
 bool has_ipv6(const Link& link) {
   return std::any_of(link.addresses.begin(), link.addresses.end(), [](const std::string& cidr) { return is_v6(cidr); });
@@ -177,10 +177,6 @@ class Applying {
     if (edited_.size() == kOpenTablesMax) edited_.clear();
     return handles_.in(step.space, [&]() -> Result<void> {
       auto nft = Nft::open(step.family);
-      if (!nft && !edited_.empty()) {  // they may hold the last low descriptors
-        edited_.clear();
-        nft = Nft::open(step.family);
-      }
       if (!nft) return nft.refusal();
       return edited_.emplace_back(*std::move(nft)).write(step.edits);
     });

@@ -97,6 +97,19 @@ Result<void> Netlink::request(const Message& message) {
   return {};
 }
 
+Result<void> Netlink::transact(std::initializer_list<const Message*> batch) {
+  std::string datagram;
+  for (const Message* message : batch) {
+    const nlmsghdr* const head = nlmsg_hdr(message->get());
+    datagram.append(reinterpret_cast<const char*>(head), NLMSG_ALIGN(head->nlmsg_len));
+  }
+  nl_socket_disable_seq_check(socket_.get());
+  int error = nl_sendto(socket_.get(), datagram.data(), datagram.size());
+  if (error >= 0) error = nl_wait_for_ack(socket_.get());
+  if (error < 0) return refusal_of(error);
+  return {};
+}
+
 Result<void> Netlink::dump(const Message& message, const std::function<void(nlmsghdr*)>& each) {
   nl_sock* socket = socket_.get();
   nl_socket_set_msg_buf_size(socket, kDumpDatagramBytes);

@@ -48,6 +48,7 @@ class Netlink {
   // NETLINK_GENERIC: the number of a family of messages. Errc::not_found: this kernel has none of that name.
   Result<int> family(const char* name);
   Result<void> request(const Message& message);
+  Result<void> transact(std::initializer_list<const Message*> batch);  // in one datagram; one of them has NLM_F_ACK
   // Calls `each` for every object of a dump; starts over when the kernel says the dump was cut by a change, so `each`
   // may see an object twice and must take the later one.
   Result<void> dump(const Message& message, const std::function<void(nlmsghdr*)>& each);

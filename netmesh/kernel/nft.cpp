@@ -2,13 +2,14 @@
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
+#include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
-#include <nftables/libnftables.h>
+#include <spdlog/spdlog.h>
 
 #include <nlohmann/json.hpp>
 
-#include "netmesh/kernel/low_descriptors.h"
+#include "netmesh/kernel/in_namespace.h"
 #include "netmesh/kernel/netlink.h"
 #include "netmesh/plan/names.h"
 
@@ -139,33 +140,24 @@ std::uint32_t nftables_generation(Netlink& netfilter) {
   return asked ? generation : 0;
 }
 
-void Nft::Free::operator()(nft_ctx* context) const { free_nft_context(context); }
-
 Result<Nft> Nft::open(std::string family) {
-  const Result<nft_ctx*> opened = new_nft_context();
-  if (!opened) return opened.refusal();
-  nft_ctx* const context = *opened;
-  Nft nft{context, std::move(family)};
-  nft_ctx_output_set_flags(context, NFT_CTX_OUTPUT_JSON | NFT_CTX_OUTPUT_NUMERIC_PROTO);
-  if (nft_ctx_buffer_output(context) != 0 || nft_ctx_buffer_error(context) != 0) {
-    return Refusal{Errc::fault, "libnftables: cannot create buffers"};
-  }
-  return nft;
-}
-
-Result<std::string> Nft::run(const std::string& command) {
-  const int error = nft_run_cmd_from_buffer(context_.get(), command.c_str());
-  std::string output = nft_ctx_get_output_buffer(context_.get());
-  const std::string complaint = nft_ctx_get_error_buffer(context_.get());
-  if (error == 0) return output;
-  const bool absent = complaint.find("No such file or directory") != std::string::npos;
-  return Refusal{absent ? Errc::not_found : Errc::fault, "nftables: " + complaint.substr(0, complaint.find('\n'))};
+  Result<NftSession> session = NftSession::open();
+  if (!session) return session.refusal();
+  return Nft{*std::move(session), std::move(family)};
 }
 
 Result<RuleSet> Nft::read() {
   Commands ask{family_};
   ask.table("list");
-  const auto listed = run(ask.text());
+  const auto has_crashed = [](const Result<std::string>& run) {
+    return !run && run.refusal().code == Errc::unavailable;
+  };
+  auto listed = session_.run(ask.text());
+  if (has_crashed(listed)) listed = session_.run(ask.text());
+  if (has_crashed(listed) && drop()) {  // as after a newer nft has restored the saved rules of the node
+    spdlog::warn("mesh: libnftables cannot read its table, writing it again family={}", family_);
+    return RuleSet{};
+  }
   if (!listed && listed.refusal().code == Errc::not_found) return RuleSet{};
   if (!listed) return listed.refusal();
   RuleSet rules;
@@ -183,17 +175,27 @@ Result<RuleSet> Nft::read() {
 Result<void> Nft::write(const std::vector<RuleEdit>& edits) {
   Commands commands{family_};
   for (const RuleEdit& edit : edits) commands.append(edit);
-  const auto done = run(commands.text());
+  const auto done = session_.run(commands.text());
   if (!done) return done.refusal();
   return {};
 }
 
+// Without the library, which would read the table first.
 Result<void> Nft::drop() {
-  Commands commands{family_};
-  commands.table("delete");
-  const auto done = run(commands.text());
-  if (!done && done.refusal().code != Errc::not_found) return done.refusal();
-  return {};
+  const nfgenmsg of_batch{AF_UNSPEC, NFNETLINK_V0, htons(NFNL_SUBSYS_NFTABLES)};
+  static const std::map<std::string, std::uint8_t> kNumbers{
+      {kIpFamily, NFPROTO_IPV4}, {kIp6Family, NFPROTO_IPV6}, {kBridgeFamily, NFPROTO_BRIDGE}};
+  const nfgenmsg of_table{kNumbers.at(family_), NFNETLINK_V0, 0};
+  Message begin{NFNL_MSG_BATCH_BEGIN, 0}, end{NFNL_MSG_BATCH_END, 0};
+  Message deletion{NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_DELTABLE, NLM_F_ACK};
+  begin.header(of_batch);
+  deletion.header(of_table).put(NFTA_TABLE_NAME, std::string{kTable});
+  end.header(of_batch);
+  return in_namespace(session_.netns_path(), [&]() -> Result<void> {
+    Result<Netlink> netfilter = Netlink::open(NETLINK_NETFILTER);
+    if (!netfilter) return netfilter.refusal();
+    return unless(Errc::not_found, netfilter->transact({&begin, &deletion, &end}));
+  });
 }
 
 }  // namespace skein::mesh

@@ -5,14 +5,12 @@
 // namespace of the thread that opened it; one thread at a time.
 #pragma once
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <vector>
 
 #include "events/base/result.h"
+#include "netmesh/kernel/nft_process.h"
 #include "netmesh/plan/rules/rules.h"
-
-struct nft_ctx;
 
 namespace skein::mesh {
 
@@ -25,17 +23,13 @@ class Nft {
  public:
   static Result<Nft> open(std::string family);
 
-  Result<RuleSet> read();  // no table: an empty RuleSet
+  Result<RuleSet> read();  // no table: an empty RuleSet. One that the library cannot read is dropped
   Result<void> write(const std::vector<RuleEdit>& edits);
   Result<void> drop();  // the whole table; absent is fine
 
  private:
-  struct Free {
-    void operator()(nft_ctx* context) const;
-  };
-  Nft(nft_ctx* context, std::string family) : context_{context}, family_{std::move(family)} {}
-  Result<std::string> run(const std::string& command);
-  std::unique_ptr<nft_ctx, Free> context_;
+  Nft(NftSession session, std::string family) : session_{std::move(session)}, family_{std::move(family)} {}
+  NftSession session_;
   std::string family_;
 };
 

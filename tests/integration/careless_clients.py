@@ -96,11 +96,10 @@ class CarelessClientsCase(unittest.TestCase):
                 faults.append((name, way, manner, protocol, answer))
         return faults
 
-    def each_answer_belongs_to_its_request(self, folder_of_haproxy: str = "") -> None:
+    def each_answer_belongs_to_its_request(self) -> None:
         lab = Lab()
         self.addCleanup(lab.clean)
         self.node = lab.host()
-        self.node.wrapper = ["env", "PATH=%s:%s" % (folder_of_haproxy or "/usr/sbin", os.environ["PATH"])]
         self.node.start().swarm()
         self.client = Client(lab.outside())
         create_site(self.node, "site", program=SITE, host="site.test", port=80, https="optional")

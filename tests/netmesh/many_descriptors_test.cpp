@@ -1,4 +1,4 @@
-// A process with thousands of open files, as the leader of a large swarm: its kernel's rules still change.
+// The kernel's rules still change in a process with thousands of open files, and after the end of that of nftables.
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,8 +6,12 @@
 #include <sys/select.h>
 
 #include <algorithm>
+#include <csignal>
+#include <filesystem>
 #include <vector>
 
+#include "events/base/files.h"
+#include "events/base/text.h"
 #include "events/base/unique_fd.h"
 #include "netmesh/kernel/kernel_plane.h"
 #include "netmesh/kernel/nft.h"
@@ -40,35 +44,29 @@ TEST(ManyDescriptors, RulesOfNodeAndTasksStillChange) {
     ASSERT_GE(files.back().get(), FD_SETSIZE);
     WantedNetwork wanted{2, {sandbox(1), sandbox(2)}};
     wanted.sandboxes[1].ports = {ingress_port(8080, 80)};
-    for (int i = 0; i < 3; ++i) {  // the numbers come back
+    for (int i = 0; i < 3; ++i) {
       const auto seen = plane->apply(wanted);
       ASSERT_TRUE(seen) << seen.refusal().text;
       EXPECT_THAT(seen->problems, testing::IsEmpty());
     }
-    std::vector<Nft> held;
-    Result<Nft> next = Nft::open("ip");
-    for (; next; next = Nft::open("ip")) held.push_back(*std::move(next));
-    EXPECT_GT(held.size(), 10U);
-    EXPECT_EQ(next.refusal().text, "libnftables: no file descriptor below 1024 is free") << "instead of the end";
   });
 }
 
-TEST(ManyDescriptors, OneSweepChangesMoreTablesThanLowNumbersAreLeft) {
+TEST(NftProcess, IsStartedAgainAfterItsEnd) {
   if (const auto why = why_no_lab(); !why.empty()) GTEST_SKIP() << "skipped: " << why;
   in_lab([](Lab& lab) {
-    SwarmLab swarm{lab, 1, "nftables"};
-    swarm.add_network(1, "blue");
-    swarm.add_service("web", {1});
-    for (int task = 11; task < 36; ++task) swarm.add_task(1, task, "web");
-    swarm.apply();
-    const std::vector<UniqueFd> files = open_many();
-    std::vector<Nft> held;
-    for (Result<Nft> next = Nft::open("ip"); next; next = Nft::open("ip")) held.push_back(*std::move(next));
-    ASSERT_GT(held.size(), 5U);
-    held.erase(held.end() - 5, held.end());
-    swarm.serve(11, false);
-    EXPECT_THAT(swarm.problems(1), testing::IsEmpty());
-    EXPECT_GE(swarm.last_steps(1).size(), 25U);
+    auto plane = lab.open_plane();
+    ASSERT_TRUE(plane->apply({1, {sandbox(1)}}));
+    Result<Nft> nft = Nft::open("ip");
+    const RuleSet before = *nft->read();
+    int killed = 0;
+    for (const auto& thread : std::filesystem::directory_iterator{"/proc/self/task"})
+      for (const std::string& child : split_items(read_text(thread.path() / "children"), " "))
+        if (read_text("/proc/" + child + "/comm") == "skein-nftables\n" && ::kill(std::stoi(child), SIGKILL) == 0)
+          ++killed;
+    ASSERT_EQ(killed, 1);
+    EXPECT_NE(before, RuleSet{});
+    EXPECT_EQ(*nft->read(), before);
   });
 }
 

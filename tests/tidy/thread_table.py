@@ -20,7 +20,7 @@ MUTEXES: Table = {
     "actors/node_system.cpp": (2, "the parts that a change of role replaces, and the order of its notifications"),
     "actors/rehearsal/simulated_nodes.cpp": (1, "sessions and heartbeats use the same nodes"),
     "netmesh/base/event_loop.h": (1, "the queue of posted work"),
-    "netmesh/kernel/low_descriptors.cpp": (1, "descriptors belong to the whole process"),
+    "netmesh/kernel/nft_process.cpp": (1, "one process serves the meshes of all threads"),
     "netmesh/proxy/proxy_client.h": (1, "other threads ask whether the connection has failed"),
     "runtime/access/access_log.h": (1, "every request adds to the queue and draws on the budgets"),
     "runtime/api/streams/node_notices.h": (1, "recent notices and their followers"),

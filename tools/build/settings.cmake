@@ -116,7 +116,8 @@ skein_pkg(isal libisal)
 skein_pkg(zstd libzstd)
 skein_pkg(yaml yaml-cpp)
 skein_pkg(netlink libnl-3.0 libnl-route-3.0 libnl-genl-3.0)
-skein_pkg(nftables libnftables)
+skein_pkg(nftables libnftables libnftnl)
+skein_pkg(seccomp libseccomp)
 skein_pkg(ldns ldns)
 
 # CAF 0.17 ships neither a CMake package nor a pkg-config file.
