@@ -7,7 +7,7 @@ skein_library(skein_system FOLDERS attempts identity images input plugins system
                    spdlog::spdlog nlohmann_json::nlohmann_json)
 skein_library(skein_query FOLDERS http query DEPS skein_system)
 skein_library(skein_containers FOLDERS build containers WITHOUT containers/networks containers/standalone
-              DEPS skein_query skein_plan skein_systemd_stub)
+              DEPS skein_query skein_plan skein_systemd_stub skein::seccomp)
 skein_library(skein_api FOLDERS api event_stream history DEPS skein_containers)
 skein_library(skein_wire FOLDERS control grpc proof volumes wire
               DEPS skein_api skein_raft skein_control_wire skein_peer_stubs)

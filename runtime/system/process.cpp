@@ -51,6 +51,7 @@ struct ChildPlan {
   bool outlives;
   bool is_real_time;
   int network_namespace;
+  const char* folder;
   const std::vector<UniqueFd>* passed;  // copies with numbers above those that they get
   const ProcessSetup* setup;            // may be empty
   int failed_errno;                     // written by the child; its memory is ours until exec
@@ -83,6 +84,7 @@ void default_signals() {
   bool ok = plan->mount_namespace < 0 || ::setns(plan->mount_namespace, CLONE_NEWNS) == 0;
   ok = ok && (plan->network_namespace < 0 || ::setns(plan->network_namespace, CLONE_NEWNET) == 0);
   ok = ok && (!*plan->setup || (*plan->setup)());
+  ok = ok && (*plan->folder == 0 || ::chdir(plan->folder) == 0);
   ok = ok && ::dup2(plan->in_fd, 0) == 0 && ::dup2(plan->out_fd, 1) == 1 && ::dup2(plan->err_fd, 2) == 2;
   if (plan->sync_fd >= 0) ok = ok && (plan->sync_fd == 3 || ::dup2(plan->sync_fd, 3) == 3);
   ok = ok && ::syscall(SYS_close_range, 3U, ~0U, CLOSE_RANGE_CLOEXEC) == 0;
@@ -165,6 +167,7 @@ Result<pid_t> start_process(const ProcessSpec& command, bool is_detached, const 
                  .outlives = command.outlives,
                  .is_real_time = command.is_real_time,
                  .network_namespace = command.network_namespace,
+                 .folder = command.folder.c_str(),
                  .passed = &passed,
                  .setup = &setup,
                  .failed_errno = 0};

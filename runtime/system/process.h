@@ -28,11 +28,12 @@ struct ProcessSpec {
   int sync_fd = -1;                          // becomes descriptor 3 of the child; -1: none
   std::string output_path;                   // stdout and stderr are appended here; empty: /dev/null
   int in_fd = -1, out_fd = -1, err_fd = -1;  // become 0, 1 and 2; -1: as said above
-  std::string oom_score_adj = {};            // a number; empty: the daemon's
+  std::string oom_score_adj = "0";           // a number; empty: the daemon's, for what the node cannot do without
   bool outlives = false;                     // does not die with the thread that started it
   int network_namespace = -1;                // enter this one first; -1: stay
   std::vector<int> passed_fds = {};          // become 3, 4 and so on, in place of sync_fd
   bool is_real_time = false;                 // SCHED_FIFO if the kernel allows it; its children do not inherit that
+  std::string folder = {};                   // its working directory; empty: the daemon's
 };
 
 // The child's pid; the caller must wait for it.

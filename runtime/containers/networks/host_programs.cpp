@@ -24,6 +24,7 @@ Result<std::string> run_with_input(const std::string& name, ProcessSpec process,
   const UniqueFd in = memory_file(), out = memory_file(), errors = memory_file();
   if (!in || !out || !errors || ::pwrite(in.get(), input.data(), input.size(), 0) != std::ssize(input))
     return Refusal{Errc::fault, fmt::format("cannot start {}: {}", name, std::strerror(errno))};
+  process.oom_score_adj.clear();
   process.in_fd = in.get();
   process.out_fd = out.get();
   process.err_fd = errors.get();

@@ -54,10 +54,20 @@ void join_others(const PrepareRequest& request, nlohmann::json& config) {
       if (each["type"] == kind) each["path"] = path;
 }
 
-// A container may have been created before its node changed to cgroups v2, where crun refuses these.
-void erase_limits_of_v1(nlohmann::json& resources) {
-  if (!resources.contains("memory")) return;
-  for (const char* key : {"swappiness", "disableOOMKiller"}) resources["memory"].erase(key);
+// crun refuses a limit that the kernel lacks. A task can come to any node, and a container may have been created before
+// its node changed to cgroups v2.
+void erase_unsupported_limits(const Cgroups& cgroups, nlohmann::json& resources) {
+  if (!resources.contains("memory") && !resources.contains("cpu") && !resources.contains("pids")) return;
+  const CgroupSupport has = cgroups.support();
+  const auto erase = [&resources](const char* group, std::initializer_list<const char*> keys) {
+    if (!resources.contains(group)) return;
+    for (const char* key : keys) resources[group].erase(key);
+  };
+  if (!has.swap) erase("memory", {"swap"});
+  if (has.unified) erase("memory", {"swappiness", "disableOOMKiller"});
+  if (!has.cpu_quota) erase("cpu", {"quota", "period"});
+  if (!has.memory) resources.erase("memory");
+  if (!has.pids) resources.erase("pids");
 }
 
 // Only local volumes and the init program are listed. Another path of the node may contain crun's own files, or need
@@ -160,7 +170,7 @@ Result<void> BundleBuilder::write_config(const PrepareRequest& request, ProcessP
                           .annotations = request.standalone ? std::vector<Label>{} : swarm_labels(*request.task)});
   if (!config) return config.refusal();
   if (auto applied = apply_run_options(options, cgroups_.swap_accounting(), *config); !applied) return applied;
-  if (is_v2) erase_limits_of_v1((*config)["linux"]["resources"]);
+  erase_unsupported_limits(cgroups_, (*config)["linux"]["resources"]);
   join_others(request, *config);
   auto seccomp_key = crun_.add_filter(request.task->spec().container(), *config);
   if (!seccomp_key) return seccomp_key.refusal();

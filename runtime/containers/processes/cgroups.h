@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "events/base/result.h"
+#include "runtime/containers/processes/cgroup_support.h"
 
 namespace skein {
 
@@ -27,6 +28,7 @@ class Cgroups {
 
   CgroupMode mode() const { return mode_; }
   bool swap_accounting() const { return swap_accounting_; }
+  CgroupSupport support() const { return read_cgroup_support(parent_, mount_); }  // REQUIRES: the parent exists
   // What the OCI spec calls cgroupsPath.
   std::string path_of(const std::string& container_id) const { return parent_ + "/" + container_id; }
   // v2: makes the parent and hands it cpu, memory, pids and io. v1: nothing to do, crun makes the directories.

@@ -184,7 +184,9 @@ ProcessSpec Crun::conmon_for(const CreateCommand& command, const ProcessSpec& ru
                      .sync_fd = files.answer,
                      .output_path = {},
                      .out_fd = files.messages,
-                     .err_fd = files.messages};
+                     .err_fd = files.messages,
+                     .oom_score_adj = {},
+                     .folder = command.bundle};  // it creates the file "oom" there
   // Without CHARSET, GLib loads its converters, and refuses arguments that are not ASCII.
   conmon.extra_env.insert(conmon.extra_env.end(), {"_OCI_SYNCPIPE=3", "CHARSET=UTF-8"});
   add_stream_options(command, conmon.argv);

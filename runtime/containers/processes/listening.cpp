@@ -93,7 +93,8 @@ std::set<std::uint32_t> route_ports_of(const AssignedTask& task) {
   ServiceSpec spec;
   *spec.mutable_labels() = task.service_labels();
   std::set<std::uint32_t> ports;
-  for (const RouteSpec& route : route::routes_of(spec)) ports.insert(route.port());
+  for (const RouteSpec& route : route::routes_of(spec))
+    if (route.redirect().empty()) ports.insert(route.port());
   return ports;
 }
 

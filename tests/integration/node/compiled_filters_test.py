@@ -19,6 +19,8 @@ for word; do [ "$last" != --bundle ] || sed -i s/seccomp_bpf_data/ignored/ "$wor
 exec %s "$@"
 """
 SO_ATTACH_FILTER, BPF_RETURN = 26, 0x06
+EPERM, ENOSYS = 0x50001, 0x50026
+NEWER_THAN_LIBSECCOMP = 450
 ARCHITECTURES = (0xc000003e, 0x40000003, 0xc00000b7, 0x40000028, 0)  # x86 and ARM with 64 and 32 bits; none
 CALLS = [base + number for base in (0, 0x40000000, 0xf0000) for number in range(600)] + [0xffffffff]
 ARGUMENTS = (0, 8, 37, 38, 39, 40, 41, 0x20008, 0x10000000, 0xffffffff, 1 << 32)
@@ -50,7 +52,7 @@ class CompiledFiltersTest(unittest.TestCase):
         shell_image.load(self.node)
 
     def run_with(self, *flags):
-        """-> what its first process may do, which an exec must equal; whether its filter was compiled before"""
+        """-> what its first process may do, which an exec must equal; whether the daemon has compiled its filter"""
         name = self.node.docker("run", "-d", "--network", "none", *flags, shell_image.NAME, "sh", "-c",
                                 "(%s) >/tmp/new; mv /tmp/new /tmp/may; exec sleep 99" % TRY)
         show = "until cat /tmp/may 2>&-; do sleep 0.01; done"
@@ -69,7 +71,7 @@ class CompiledFiltersTest(unittest.TestCase):
         return written
 
     def test_the_rules_are_left_out_after_crun_has_used_the_filter(self):
-        self.assertEqual(self.rules_are_written(), [True, True, False])
+        self.assertEqual(self.rules_are_written(), [True, False, False])
         self.assertEqual(self.run_with("--privileged"), (["unshare", "mkdir"], False))
 
     def test_a_runtime_that_ignores_the_filter_keeps_getting_the_rules(self):
@@ -87,8 +89,8 @@ class CompiledFiltersTest(unittest.TestCase):
         self.run_with()
         with open(profile, "w", encoding="utf-8") as file:
             json.dump(self.config["linux"]["seccomp"] | {"flags": ["SECCOMP_FILTER_FLAG_LOG"]}, file)
-        for known in (False, True, True):
-            self.assertEqual(self.run_with("--security-opt", "seccomp=" + profile), (["mkdir"], known))
+        for _ in range(3):
+            self.assertEqual(self.run_with("--security-opt", "seccomp=" + profile), (["mkdir"], True))
             self.assertEqual(self.config["linux"]["seccomp"]["flags"], ["SECCOMP_FILTER_FLAG_LOG"])
 
     def test_each_profile_has_its_own(self):
@@ -96,28 +98,32 @@ class CompiledFiltersTest(unittest.TestCase):
         with open(profile, "w", encoding="utf-8") as file:
             json.dump({"defaultAction": "SCMP_ACT_ALLOW",
                        "syscalls": [{"names": ["mkdir", "mkdirat"], "action": "SCMP_ACT_ERRNO"}]}, file)
-        for known in (False, True, True):
-            self.assertEqual(self.run_with("--cap-add", "SYS_ADMIN"), (["unshare", "mkdir"], known))
-            self.assertEqual(self.run_with(), (["mkdir"], known))
-            self.assertEqual(self.run_with("--security-opt", "seccomp=" + profile), (["unshare"], known))
+        for _ in range(3):
+            self.assertEqual(self.run_with("--cap-add", "SYS_ADMIN"), (["unshare", "mkdir"], True))
+            self.assertEqual(self.run_with(), (["mkdir"], True))
+            self.assertEqual(self.run_with("--security-opt", "seccomp=" + profile), (["unshare"], True))
         self.assertEqual(self.run_with("--security-opt", "seccomp=unconfined"), (["unshare", "mkdir"], False))
 
-    def test_the_shortened_filter_decides_each_call_as_that_of_libseccomp(self):
+    def test_the_filter_decides_as_that_of_crun_except_that_newer_calls_are_missing(self):
         filters = []
-        for _ in range(2):
-            name = self.node.docker("run", "-d", "--network", "none", shell_image.NAME, "sleep", "99")
+        for flags in (("--annotation", "run.oci.seccomp_by_crun=1"), ()):
+            name = self.node.docker("run", "-d", "--network", "none", *flags, shell_image.NAME, "sleep", "99")
             with open("%s/crun/%s/seccomp.bpf" % (self.node.exec_root, name), "rb") as file:
                 filters.append(file.read())
-        compiled, shortened = filters
-        self.assertLess(len(shortened), len(compiled) / 2)
-        expected = actions_by_kernel(compiled)
+        expected, ours = map(actions_by_kernel, filters)
+        self.assertLess(len(filters[1]), len(filters[0]) / 2)
         self.assertEqual(len(set(expected.values())), 4)  # allow, EPERM, ENOSYS, kill
-        self.assertEqual(actions_by_kernel(shortened).items() - expected.items(), set())
+        native = ARCHITECTURES[0 if os.uname().machine == "x86_64" else 2]
+        self.assertEqual((expected[native, 500, 0], ours[native, 500, 0]), (EPERM, ENOSYS))
+        newer = [call for (_, call, _), _ in ours.items() - expected.items() if call < NEWER_THAN_LIBSECCOMP]
+        self.assertEqual(newer, [])
+        self.assertEqual({action for (_, call, _), action in ours.items() - expected.items() if call < 600}, {ENOSYS})
+        self.assertEqual([key for key in ours if key[1] >= 600 and ours[key] != expected[key]], [])
 
     def test_a_filter_of_a_user_is_given_to_no_other_container(self):
         own_filter = ("--annotation", "run.oci.seccomp_bpf_data=" + ALLOW_ALL)
         self.assertEqual(self.run_with(*own_filter)[0], ["unshare", "mkdir"])
-        self.assertEqual(self.run_with(), (["mkdir"], False))
+        self.assertEqual(self.run_with(), (["mkdir"], True))
 
 
 if __name__ == "__main__":
