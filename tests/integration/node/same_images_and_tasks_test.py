@@ -12,6 +12,12 @@ SHOWN = " | jq -c '{Entrypoint, Cmd, ExposedPorts, Volumes, StopSignal, Check: .
 IMAGES = {
     "base": BASE + "; field base:1 Config.OnBuild; field base:1 Config.Shell",
     "no entrypoint": "docker run --name plain --entrypoint '' base:1 sh -c 'echo A=$A'; field plain Config" + SHOWN,
+    "health check in part": """docker create --name partly --health-retries 7 --health-timeout 2s base:1 >/dev/null
+        docker create --name own --health-cmd false base:1 >/dev/null; field partly Config.Healthcheck
+        field own Config.Healthcheck; docker commit partly partly:1 >/dev/null; field partly:1 Config.Healthcheck""",
+    "merged with the image": """docker create --name merged -e A=1 -l own=typed --expose 81 -v /more -w /tmp -u 5 \\
+            --stop-signal TERM --stop-timeout 3 base:1 >/dev/null; docker create --name bare base:1 >/dev/null
+        for name in merged bare; do field $name Config | jq -S 'del(.Hostname)'; done""",
     "empty list as entrypoint": """post '/containers/create?name=listed' '{"Image": "base:1", "Entrypoint": []}'
         docker start -a listed; field listed Config.Cmd; field listed Path""",
     "commit without entrypoint": """docker commit -c 'CMD ["echo", "new"]' plain plain:1

@@ -155,8 +155,12 @@ Json config_json(const ContainerRecord& container) {
            {"Cmd", command_json(spec, image)}};
   if (container.task && !container.task->networks().empty()) put(out, "MacAddress", container.task->networks(0).mac());
   for (const std::string& port : exposed_ports(container)) out["ExposedPorts"][port] = Json::object();
-  if (spec.has_healthcheck() || !container.image_health.test().empty())
-    out["Healthcheck"] = health_to_json(spec.has_healthcheck() ? spec.healthcheck() : container.image_health);
+  if (spec.has_healthcheck() || container.image_health.ByteSizeLong() > 0) {
+    HealthConfig merged = container.image_health;
+    if (!spec.healthcheck().test().empty()) merged.clear_test();
+    merged.MergeFrom(spec.healthcheck());
+    out["Healthcheck"] = health_to_json(merged);
+  }
   out["Image"] = container.image;
   out["Volumes"] = options.value("Volumes", nlohmann::json());
   for (const std::string& target : image.volumes) out["Volumes"][target] = Json::object();
