@@ -12,13 +12,30 @@
 namespace skein::backup {
 namespace {
 
-constexpr auto kResticVariables = std::to_array<std::string_view>(
-    {"AWS_ACCESS_KEY_ID",     "AWS_DEFAULT_REGION",   "AWS_REGION",         "AWS_SECRET_ACCESS_KEY",
-     "AWS_SESSION_TOKEN",     "AZURE_ACCOUNT_KEY",    "AZURE_ACCOUNT_NAME", "AZURE_ACCOUNT_SAS",
-     "AZURE_ENDPOINT_SUFFIX", "B2_ACCOUNT_ID",        "B2_ACCOUNT_KEY",     "GOOGLE_ACCESS_TOKEN",
-     "GOOGLE_PROJECT_ID",     "HTTPS_PROXY",          "HTTP_PROXY",         "NO_PROXY",
-     "RESTIC_COMPRESSION",    "RESTIC_PACK_SIZE",     "RESTIC_PASSWORD",    "RESTIC_REPOSITORY",
-     "RESTIC_REST_PASSWORD",  "RESTIC_REST_USERNAME", "SSL_CERT_FILE"});
+constexpr auto kResticVariables = std::to_array<std::string_view>({"AWS_ACCESS_KEY_ID",
+                                                                   "AWS_DEFAULT_REGION",
+                                                                   "AWS_REGION",
+                                                                   "AWS_SECRET_ACCESS_KEY",
+                                                                   "AWS_SESSION_TOKEN",
+                                                                   "AZURE_ACCOUNT_KEY",
+                                                                   "AZURE_ACCOUNT_NAME",
+                                                                   "AZURE_ACCOUNT_SAS",
+                                                                   "AZURE_ENDPOINT_SUFFIX",
+                                                                   "B2_ACCOUNT_ID",
+                                                                   "B2_ACCOUNT_KEY",
+                                                                   "GOOGLE_ACCESS_TOKEN",
+                                                                   "GOOGLE_APPLICATION_CREDENTIALS",
+                                                                   "GOOGLE_PROJECT_ID",
+                                                                   "HTTPS_PROXY",
+                                                                   "HTTP_PROXY",
+                                                                   "NO_PROXY",
+                                                                   "RESTIC_COMPRESSION",
+                                                                   "RESTIC_PACK_SIZE",
+                                                                   "RESTIC_PASSWORD",
+                                                                   "RESTIC_REPOSITORY",
+                                                                   "RESTIC_REST_PASSWORD",
+                                                                   "RESTIC_REST_USERNAME",
+                                                                   "SSL_CERT_FILE"});
 constexpr auto kRemoteRepositories = std::to_array<std::string_view>({"azure:", "b2:", "gs:", "rest:", "s3:", "sftp:"});
 
 // The text between the quotes. As in a shell, a backslash within double quotes protects only these: " \ $ `

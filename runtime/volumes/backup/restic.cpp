@@ -72,14 +72,22 @@ bool restic_ends_within(pid_t pid, const UniqueFd& process, int milliseconds) {
   return has_ended() || (::poll(&ended, 1, milliseconds) >= 0 && has_ended());
 }
 
+// From 0.18 on, restic tries for 15 minutes to open a repository. Returns the cause of its first failure; empty: none.
+std::string failure_to_open(const std::string& errors) {
+  const std::size_t begin = errors.find("(<config/>) returned error, retrying");
+  const std::size_t cause = errors.find(": ", begin), end = errors.find('\n', cause);
+  return end == std::string::npos ? "" : "unable to open config file" + errors.substr(cause, end - cause);
+}
+
 // Returns its exit code.
-Result<int> await_restic(pid_t pid, bool is_long, const std::function<bool()>& is_stopped) {
+Result<int> await_restic(pid_t pid, int errors, bool is_long, const std::function<bool()>& is_stopped) {
   const UniqueFd process = open_process(name_process(pid));
   const std::chrono::seconds limit = is_long ? kResticStallLimit : kResticShortLimit;
   auto since = std::chrono::steady_clock::now();
   std::uint64_t moved = 0;
   std::string failure;
-  while (failure.empty() && !restic_ends_within(pid, process, 200)) {
+  bool cannot_open = false;
+  while (failure.empty() && !cannot_open && !restic_ends_within(pid, process, 200)) {
     const auto now = std::chrono::steady_clock::now();
     if (const std::uint64_t bytes = is_long ? bytes_moved_by_restic(pid) : 0; bytes > moved + kResticProgressBytes) {
       moved = bytes;
@@ -87,6 +95,7 @@ Result<int> await_restic(pid_t pid, bool is_long, const std::function<bool()>& i
     }
     if (now - since > limit) failure = "the repository has not answered for " + std::to_string(limit.count()) + " s";
     if (is_stopped()) failure = "restic was interrupted";
+    cannot_open = !failure_to_open(start_of_restic_output(errors, kResticErrorBytesRead)).empty();
   }
   if (!failure.empty()) {
     ::kill(pid, SIGINT);  // it removes its lock
@@ -106,8 +115,20 @@ std::string restic_time(WallTime time) {
   return text;
 }
 
+// With --json, version 0.18 and later print errors as objects.
+std::string plain_restic_errors(const std::string& printed) {
+  if (std::string cause = failure_to_open(printed); !cause.empty()) return cause;
+  return join_text(split_fields(printed, '\n'), "\n", [](const std::string& line) {
+    const nlohmann::json object = json_or_null(line);
+    if (!object.is_object()) return line;
+    return object.contains("error") ? restic_text_field(object["error"], "message")
+                                    : restic_text_field(object, "message");
+  });
+}
+
 // restic has exit codes for these cases only from 0.17 on.
-Refusal restic_refusal(int code, const std::string& errors, const std::vector<std::string>& environment) {
+Refusal restic_refusal(int code, const std::string& printed, const std::vector<std::string>& environment) {
+  const std::string errors = plain_restic_errors(printed);
   const auto says = [&](const char* words) { return errors.find(words) != std::string::npos; };
   if (says("wrong password or no key found"))
     return {Errc::forbidden, "wrong password: RESTIC_PASSWORD does not open the repository"};
@@ -130,6 +151,16 @@ Refusal restic_refusal(int code, const std::string& errors, const std::vector<st
   return {Errc::fault, "restic: " + text};
 }
 
+// restic reads the login of a REST server from variables only from 0.16.1 on.
+std::string address_with_login(const Restic& restic) {
+  std::string address = restic.variable("RESTIC_REPOSITORY");
+  const std::string user = restic.variable("RESTIC_REST_USERNAME"), password = restic.variable("RESTIC_REST_PASSWORD");
+  const std::size_t scheme = address.find("://");
+  if (address.starts_with("rest:http") && scheme != std::string::npos && !address.contains('@') && !user.empty())
+    address.insert(scheme + 3, percent_encode(user) + ":" + percent_encode(password) + "@");
+  return address;
+}
+
 Result<ProcessSpec> restic_process(const Restic& restic, const ResticCall& what) {
   const std::string program = find_program("restic");
   if (program.empty()) return Refusal{Errc::fault, "the program restic is missing; install the package restic"};
@@ -138,20 +169,28 @@ Result<ProcessSpec> restic_process(const Restic& restic, const ResticCall& what)
   if (error || ::chmod(restic.scratch.c_str(), 0700) != 0)
     return Refusal{Errc::fault, "cannot create " + restic.scratch + ": " + error.message()};
   ProcessSpec spec;
-  if (!what.folder.empty()) {
-    spec.argv = {"/usr/bin/env", "-C", what.folder};
-    spec.extra_env.push_back("PWD=" + what.folder);
-  }
-  spec.argv.insert(spec.argv.end(), {program, "--quiet"});
+  spec.folder = what.folder;
+  if (!what.folder.empty()) spec.extra_env.push_back("PWD=" + what.folder);
+  spec.argv = {program, "--quiet"};
   spec.argv.insert(spec.argv.end(), what.words.begin(), what.words.end());
   for (const std::string& line : restic.environment)
-    if (backup::is_allowed_variable(line.substr(0, line.find('=')))) spec.extra_env.push_back(line);
+    if (const std::string name = line.substr(0, line.find('=')); backup::is_allowed_variable(name))
+      spec.extra_env.push_back(name == "RESTIC_REPOSITORY" ? name + "=" + address_with_login(restic) : line);
   const char* const home = std::getenv("HOME");
   spec.extra_env.push_back(std::string{"HOME="} + (home != nullptr ? home : "/root"));
   spec.extra_env.push_back("RESTIC_CACHE_DIR=" + restic.scratch + "/cache");
   spec.extra_env.push_back("TMPDIR=" + restic.scratch + "/tmp");
   spec.extra_env.emplace_back("TZ=UTC");  // its option --time takes no zone
   return spec;
+}
+
+// An earlier version would connect to Azure's public cloud.
+Result<void> check_azure_suffix(const Restic& restic) {
+  if (restic.variable("AZURE_ENDPOINT_SUFFIX").empty()) return {};
+  const Result<std::string> version = Restic{{}, restic.scratch, restic.is_stopped}.call({.words = {"version"}});
+  constexpr std::string_view kBegin = "restic 0.";
+  if (!version || !version->starts_with(kBegin) || leading_number<int>(version->substr(kBegin.size())) >= 16) return {};
+  return Refusal{Errc::fault, "AZURE_ENDPOINT_SUFFIX needs restic 0.16 or later on every manager"};
 }
 
 }  // namespace
@@ -172,7 +211,7 @@ std::string without_repository_secrets(std::string text, const std::vector<std::
       // Go's parser of URLs quotes what precedes such a character as the port.
       replace_text(text, password.substr(0, password.find_first_of("/?#")), "***");
     } else if (value.size() >= kResticSecretBytesMin && !name.ends_with("_REGION") && name != "SSL_CERT_FILE" &&
-               name != backup::kHostVariable) {
+               name != "GOOGLE_APPLICATION_CREDENTIALS" && name != backup::kHostVariable) {
       replace_text(text, value, "***");
       replace_text(text, percent_encode(value), "***");
     }
@@ -196,6 +235,7 @@ Restic Restic::with_password(const std::string& password) const {
 
 Result<std::string> Restic::call(const ResticCall& what) const {
   if (is_stopped()) return Refusal{Errc::fault, "restic was interrupted"};
+  if (const Result<void> known = check_azure_suffix(*this); !known) return known.refusal();
   auto spec = restic_process(*this, what);
   if (!spec) return spec.refusal();
   const UniqueFd in{::memfd_create("restic-in", MFD_CLOEXEC)};
@@ -210,7 +250,7 @@ Result<std::string> Restic::call(const ResticCall& what) const {
   spec->err_fd = errors.get();
   const auto pid = spawn(*spec);
   if (!pid) return pid.refusal();
-  const auto code = await_restic(*pid, what.is_long, is_stopped);
+  const auto code = await_restic(*pid, errors.get(), what.is_long, is_stopped);
   if (!code) return code.refusal();
   if (*code != 0)
     return restic_refusal(*code, start_of_restic_output(errors.get(), kResticErrorBytesRead), environment);
