@@ -15,6 +15,9 @@
 
 namespace skein {
 
+// Entry nodes answer this challenge for every host, and others only for a host with an open order.
+inline constexpr const char* kProbeToken = "skein-checks-that-challenges-are-answered-0";
+
 struct RouteCertificatePem {
   std::string pem;            // the chain from the leaf upwards, then the private key
   CertificateFacts facts;     // without source, origin and content
@@ -63,7 +66,7 @@ struct AcmeCall {
     finalize,            // url, host, key_pem
     download,            // url -> chain
     read_window,         // renewal_id -> window_begin_ns and window_end_ns, or 0
-    probe_entries,       // host, addresses, thumbprint -> silent; status: valid if one answers
+    probe_entries,       // host, addresses, thumbprint, is_ordered -> silent; status: valid if one answers
     probe_name,          // host, thumbprint; fails unless the name answers a challenge
     find_program,        // dns.program
     publish,             // dns
@@ -80,6 +83,7 @@ struct AcmeCall {
   std::string thumbprint = {};
   std::vector<std::string> addresses = {};  // HOST:PORT
   DnsProof dns = {};
+  bool is_ordered = false;  // they must know of the order
 };
 
 struct AcmeError {
@@ -100,7 +104,7 @@ struct AcmeAnswer {
   std::shared_ptr<AcmeSession> session = {};
   std::int64_t retry_after_ns = 0;  // a duration; 0: none was named
   Status status = Status::pending;
-  std::optional<AcmeError> cause = {};  // why the status is invalid
+  std::optional<AcmeError> cause = {};  // why the status is invalid, or why a proof has failed so far
   std::string url = {};
   std::string orders_url = {};
   std::string authorization_url = {};

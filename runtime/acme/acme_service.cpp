@@ -7,6 +7,7 @@
 #include "runtime/acme/acme_answers.h"
 #include "runtime/acme/acme_client.h"
 #include "runtime/acme/challenge_probe.h"
+#include "runtime/acme/delegated_name.h"
 
 namespace skein::acme {
 namespace {
@@ -14,6 +15,11 @@ namespace {
 template <class T>
 AcmeAnswer answer_of_program(const Result<T>& result) {
   return result ? AcmeAnswer{} : AcmeAnswer{.error = AcmeError{{}, one_line(result.refusal().text), 0}};
+}
+
+DnsProof delegated_proof(DnsProof proof) {
+  proof.set_name(delegated_name(proof.name()));
+  return proof;
 }
 
 }  // namespace
@@ -42,9 +48,9 @@ AcmeAnswer AcmeService::carry_out(const AcmeCall& call) const {
     case AcmeCall::Kind::find_program:
       return answer_of_program(find_dns_program(programs_, call.dns.program()));
     case AcmeCall::Kind::publish:
-      return answer_of_program(run_dns_program(programs_, "present", call.dns, is_stopped));
+      return answer_of_program(run_dns_program(programs_, "present", delegated_proof(call.dns), is_stopped));
     case AcmeCall::Kind::withdraw:
-      if (const Result<void> done = run_dns_program(programs_, "cleanup", call.dns, is_stopped); !done)
+      if (const Result<void> done = run_dns_program(programs_, "cleanup", delegated_proof(call.dns), is_stopped); !done)
         spdlog::warn("certificates: a DNS record may remain name={} error={:?}", call.dns.name(), done.refusal().text);
       return {};
     default:

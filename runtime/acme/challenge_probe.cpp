@@ -10,14 +10,15 @@
 namespace skein::acme {
 namespace {
 
-constexpr const char* kProbeToken = "skein-checks-that-challenges-are-answered-0";
+constexpr const char* kOrderProbeToken = "skein-checks-that-the-order-is-known-000000";
 constexpr std::uint32_t kEntryProbeSeconds = 2;
 constexpr std::uint32_t kNameProbeSeconds = 5;
 
 // `address` is empty: at the host's own.
 Result<void> fetch_probe(const AcmeCall& call, const std::string& address, const IsStopped& is_stopped) {
+  const std::string token = call.is_ordered ? kOrderProbeToken : kProbeToken;
   images::HttpRequest request;
-  request.url = "http://" + (address.empty() ? call.host : address) + "/.well-known/acme-challenge/" + kProbeToken;
+  request.url = "http://" + (address.empty() ? call.host : address) + "/.well-known/acme-challenge/" + token;
   request.headers.push_back("Host: " + call.host);
   request.allow_http = true;
   request.follows = false;
@@ -30,7 +31,7 @@ Result<void> fetch_probe(const AcmeCall& call, const std::string& address, const
     const std::size_t after_url = text.find("\": ");
     return invalid(after_url == std::string::npos ? text : text.substr(after_url + 3));
   }
-  if (reply->status == 200 && trimmed(reply->body) == kProbeToken + ("." + call.thumbprint)) return {};
+  if (reply->status == 200 && trimmed(reply->body) == token + "." + call.thumbprint) return {};
   return invalid("another server answers, with the status " + std::to_string(reply->status));
 }
 

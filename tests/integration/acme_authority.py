@@ -124,7 +124,7 @@ class Authority:
                                   **settings}}, file)
         self._programs = [
             self._start("pebble-challtestsrv", "-defaultIPv4", "", "-defaultIPv6", "", "-http01", "", "-https01", "",
-                        "-tlsalpn01", ""),
+                        "-tlsalpn01", "", "-dns01", ":8053,:53"),
             self._start("pebble", "-config", "pebble.json", "-strict", "-dnsserver", "127.0.0.1:8053")]
         self._front = inside(self.netns, self._start_front)
         self.root = wait_until(lambda: self._curl("https://%s:15000/roots/0" % self.address), "pebble answers")
@@ -163,9 +163,12 @@ class Authority:
     def orders_of(self, host: str) -> int:
         return sum(order["identifiers"][0]["value"] == host for order in self.orders)
 
+    def add_record(self, command: str, **fields: Any) -> None:
+        wait_until(lambda: self._curl("-w", "%{http_code}", "-d", json.dumps(fields),
+                                      "http://127.0.0.1:8055/" + command) == "200", "the DNS server takes a record")
+
     def point(self, host: str, address: str) -> None:
-        wait_until(lambda: self._curl("-w", "%{http_code}", "-d", json.dumps({"host": host, "addresses": [address]}),
-                                      "http://127.0.0.1:8055/add-a") == "200", "the DNS server takes a record")
+        self.add_record("add-a", host=host, addresses=[address])
 
     def name_in(self, node: Any) -> None:
         node.docker("config", "create", "pebble-root", self.own_root)

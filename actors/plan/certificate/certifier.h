@@ -76,7 +76,9 @@ class Certifier {
   void look_at_account();
   void register_account();
   void log_account(const std::string& url, const std::string& orders_url, const std::optional<OrderFailure>& failure);
+  bool is_from_authority(const SiteCertificate& state) const;  // the one of the settings
   std::string look_at_order(const SiteCertificate& state);
+  bool shares_wildcard(const SiteCertificate& state);
   void start_attempt(const SiteCertificate& state);
   std::int64_t paced_until();
   void advance(const SiteCertificate& state, Running& running);

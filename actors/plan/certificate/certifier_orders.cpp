@@ -9,6 +9,7 @@ namespace {
 
 constexpr std::int64_t kOrderAgeMax_ns = 48 * kAcmeHour_ns;  // an older one is given up at its next failure
 constexpr std::int64_t kWindowPause_ns = 6 * kAcmeHour_ns;
+constexpr std::int64_t kWildcardPause_ns = 5 * kSecondNs;
 
 }  // namespace
 
@@ -109,6 +110,10 @@ void Certifier::log_account(const std::string& url, const std::string& orders_ur
 
 // ---- orders --------------------------------------------------------------------------------------------------------
 
+bool Certifier::is_from_authority(const SiteCertificate& state) const {
+  return state.facts().source() == CertificateFacts::AUTHORITY && state.facts().origin() == settings_.directory;
+}
+
 // Returns the warning to show.
 std::string Certifier::look_at_order(const SiteCertificate& state) {
   const std::string& host = state.spec().name();
@@ -117,13 +122,13 @@ std::string Certifier::look_at_order(const SiteCertificate& state) {
     end_order(state);
     return {};
   }
-  const bool is_current = state.facts().source() == CertificateFacts::AUTHORITY &&
-                          state.facts().origin() == settings_.directory && state.renew_ns() > now_.ns;
+  const bool is_current = is_from_authority(state) && state.renew_ns() > now_.ns;
   if (is_current && !state.renewal_requested() && !state.has_order()) {
     running_.erase(host);
     look_at_window(state);
     return {};
   }
+  if (!running_.contains(host) && !state.has_order() && shares_wildcard(state)) return {};
   if (!running_.contains(host)) start_attempt(state);
   const auto running = running_.find(host);
   if (running == running_.end()) return state.has_problem() ? state.warning() : std::string{};
@@ -133,6 +138,27 @@ std::string Certifier::look_at_order(const SiteCertificate& state) {
   std::string warning = attempt.needs_order() || attempt.failure() ? attempt.warning() : state.warning();
   if (attempt.chain() || attempt.failure()) running_.erase(running);
   return succeeded ? std::string{} : warning;
+}
+
+// Authorities limit the certificates of a domain. True: the host gets that of its wildcard, now or when it is issued.
+bool Certifier::shares_wildcard(const SiteCertificate& state) {
+  const std::string& host = state.spec().name();
+  const std::string name = "*" + host.substr(std::min(host.find('.'), host.size()));
+  const SiteCertificatePtr wildcard = facts_.certificate(name);
+  const WantedHost wanted = facts_.wanted(name);
+  if (name == host || wanted.services.empty() || !wanted.secret_name.empty() || !why_not_ordered(name).empty())
+    return false;
+  if (!wildcard || !is_from_authority(*wildcard) || wildcard->renew_ns() <= now_.ns) {
+    if (wildcard && wildcard->has_problem()) return false;
+    wake_at(host, now_.ns + kWildcardPause_ns);
+    return true;
+  }
+  const Result<Payload> pem = parts_.read(wildcard->pem_payload());
+  if (!pem) return false;
+  RouteCertificatePem copy{pem->data(), wildcard->facts()};
+  copy.facts.clear_renewal_id();
+  install(state, std::move(copy));
+  return true;
 }
 
 // 0: an order may begin.
@@ -157,13 +183,12 @@ void Certifier::start_attempt(const SiteCertificate& state) {
   const HttpAuthority& authority = facts_.authority();
   Result<AcmeLogin> login = acme_login(settings_, authority, parts_.read);
   if (!login) return log_failure(state, {login.refusal().text});
-  const bool replaces = renews && state.facts().origin() == settings_.directory;
   OrderAttempt::Start start{host,
                             std::make_shared<const AcmeLogin>(std::move(*login)),
                             authority.account_thumbprint(),
                             authority.account().orders_url(),
                             settings_.dns_program_for(host),
-                            replaces ? state.facts().renewal_id() : std::string{},
+                            is_from_authority(state) ? state.facts().renewal_id() : std::string{},
                             state.has_order() ? std::optional{state.order()} : std::nullopt};
   running_.emplace(host, Running{OrderAttempt{std::move(start), now_}});
 }

@@ -11,6 +11,7 @@ namespace {
 constexpr std::int64_t kProbePause_ns = kSecondNs / 2;
 constexpr std::int64_t kPollFirst_ns = kSecondNs / 2;
 constexpr std::int64_t kPollMax_ns = 15 * kSecondNs;
+constexpr std::int64_t kAdvisedPollMax_ns = kAcmeMinute_ns;  // some authorities advise a day
 
 }  // namespace
 
@@ -36,7 +37,8 @@ std::optional<AcmeCall> OrderAttempt::take_call(WallTime now) {
                 .url = call_url_,
                 .renewal_id = start_.renewal_id,
                 .thumbprint = start_.thumbprint,
-                .dns = dns_};
+                .dns = dns_,
+                .is_ordered = checked_};
   call.dns.set_program(start_.dns_program);
   return call;
 }
@@ -48,16 +50,15 @@ void OrderAttempt::next(Kind kind, std::string url) {
 
 void OrderAttempt::read_order_later(const AcmeAnswer& answer, WallTime now) {
   next(Kind::read_order, url_);
-  due_ns_ = now.ns + std::max(pause_ns_, answer.retry_after_ns);
+  due_ns_ = now.ns + std::max(pause_ns_, std::min(answer.retry_after_ns, kAdvisedPollMax_ns));
   pause_ns_ = std::min(2 * pause_ns_, kPollMax_ns);
-  if (due_ns_ > begun_ns_ + kAttemptLimit_ns)
-    fail({"the authority has not finished the order yet", false, std::min(answer.retry_after_ns, 24 * kAcmeHour_ns)});
+  if (due_ns_ > begun_ns_ + kAttemptLimit_ns) fail({"the authority has not finished the order yet"});
 }
 
 void OrderAttempt::on_answer(const AcmeAnswer& answer, WallTime now) {
   calling_ = false;
   session_ = answer.session;
-  if (kind_ == Kind::probe_entries) return on_entries(answer, now);
+  if (kind_ == Kind::probe_entries) return checked_ ? on_order_known(answer, now) : on_entries(answer, now);
   if (kind_ == Kind::probe_name) return on_name(answer);
   if (!answer.error) return on_success(answer, now);
   if (kind_ == Kind::find_order) return next(Kind::create_order);
@@ -66,6 +67,7 @@ void OrderAttempt::on_answer(const AcmeAnswer& answer, WallTime now) {
   if (may_be_done && start_.order && answer.error->status / 100 == 4 && answer.error->status != 429) {
     start_.order.reset();
     challenge_url_.clear();
+    patience_end_ns_ = 0;
     finalized_ = false;
     return read_order_later(answer, now);
   }
@@ -80,6 +82,12 @@ void OrderAttempt::on_entries(const AcmeAnswer& answer, WallTime now) {
   silent_ = answer.silent;
   an_entry_answers_ = answer.status == AcmeAnswer::Status::valid;
   if ((an_entry_answers_ && silent_.empty()) || now.ns >= begun_ns_ + kProbePatience_ns) return next(Kind::probe_name);
+  due_ns_ = now.ns + kProbePause_ns;
+}
+
+void OrderAttempt::on_order_known(const AcmeAnswer& answer, WallTime now) {
+  if (answer.silent.size() <= silent_.size() || now.ns >= patience_end_ns_)
+    return next(Kind::start_challenge, challenge_url_);
   due_ns_ = now.ns + kProbePause_ns;
 }
 
@@ -124,6 +132,7 @@ void OrderAttempt::on_success(const AcmeAnswer& answer, WallTime now) {
       chain_ = answer.chain;
       return;
     default:
+      patience_end_ns_ = now.ns + kProbePatience_ns;
       pause_ns_ = kPollFirst_ns;
       return read_order_later(answer, now);
   }
@@ -136,8 +145,14 @@ void OrderAttempt::on_order(const AcmeAnswer& answer, WallTime now) {
     return next(Kind::finalize, answer.finalize_url);
   if (answer.status == Status::invalid)
     order_cause_ = answer.cause.value_or(AcmeError{"invalid", "the order is invalid or has expired", 400});
-  if (order_cause_ || (answer.status == Status::pending && challenge_url_.empty()))
+  if (order_cause_ || (answer.status == Status::pending && now.ns >= patience_end_ns_))
     return next(Kind::read_authorization, answer.authorization_url);
+  read_order_later(answer, now);
+}
+
+// An authority may keep a challenge open although its proof has failed (RFC 8555, 8.2).
+void OrderAttempt::await_proof(const AcmeAnswer& answer, WallTime now) {
+  if (answer.cause) return fail({failure_of(*answer.cause, 0, start_.host).text, true});
   read_order_later(answer, now);
 }
 
@@ -147,6 +162,7 @@ void OrderAttempt::on_authorization(const AcmeAnswer& answer, WallTime now) {
     return fail({failure_of(answer.cause.value_or(order_cause_.value_or(unnamed)), 0, start_.host).text, true});
   }
   if (answer.status != AcmeAnswer::Status::pending) return read_order_later(answer, now);
+  if (!challenge_url_.empty()) return await_proof(answer, now);
   const bool by_dns = !start_.dns_program.empty();
   const AcmeChallenge& challenge = by_dns ? answer.dns : answer.http;
   if (challenge.url.empty()) {
@@ -155,8 +171,9 @@ void OrderAttempt::on_authorization(const AcmeAnswer& answer, WallTime now) {
                  true});
   }
   challenge_url_ = challenge.url;
+  patience_end_ns_ = now.ns + kProbePatience_ns;
   if (!challenge.pending) return read_order_later(answer, now);
-  if (!by_dns) return next(Kind::start_challenge, challenge_url_);
+  if (!by_dns) return next(Kind::probe_entries);
   dns_.set_program(start_.dns_program);
   dns_.set_name("_acme-challenge." + without_wildcard(start_.host) + ".");
   dns_.set_value(challenge.record);

@@ -1,7 +1,8 @@
 // OrderAttempt: one attempt to get a certificate for a host from the authority (RFC 8555), one call at a time.
 //
 //   check -> (the order's key is logged) -> create or find -> (its URL is logged) -> read the order, and by its status:
-//     pending  read the authorization; for dns-01 log and publish the record; start the challenge
+//     pending  read the authorization; log and publish the record (dns-01), or wait for the entry nodes (http-01);
+//              start the challenge
 //     ready    finalize          processing  wait          valid  download          invalid  read the cause
 //
 // The authority's status chooses each step, so an attempt can continue any order of which the log has the key. Pure.
@@ -18,7 +19,7 @@
 
 namespace skein::plan {
 
-inline constexpr std::int64_t kProbePatience_ns = 20 * kSecondNs;      // for all entry nodes to answer
+inline constexpr std::int64_t kProbePatience_ns = 20 * kSecondNs;      // for entry nodes, and for a second proof
 inline constexpr std::int64_t kAttemptLimit_ns = 20 * kAcmeMinute_ns;  // then it fails, and its order stays
 
 class OrderAttempt {
@@ -55,10 +56,12 @@ class OrderAttempt {
   void next(Kind kind, std::string url = {});
   void read_order_later(const AcmeAnswer& answer, WallTime now);
   void on_entries(const AcmeAnswer& answer, WallTime now);
+  void on_order_known(const AcmeAnswer& answer, WallTime now);
   void on_name(const AcmeAnswer& answer);
   void begin_order();
   void on_order(const AcmeAnswer& answer, WallTime now);
   void on_authorization(const AcmeAnswer& answer, WallTime now);
+  void await_proof(const AcmeAnswer& answer, WallTime now);
   void on_success(const AcmeAnswer& answer, WallTime now);
 
   Start start_;
@@ -72,7 +75,8 @@ class OrderAttempt {
   std::vector<std::string> silent_;  // entry nodes
   bool an_entry_answers_ = false;
   std::string url_;
-  std::string challenge_url_;  // set: this attempt starts the challenge, or has done so
+  std::string challenge_url_;         // set: this attempt starts the challenge, or has done so
+  std::int64_t patience_end_ns_ = 0;  // for entry nodes to know of the order, then for a proof that fails
   bool finalized_ = false;
   std::optional<AcmeError> order_cause_;  // set: the order is invalid
   std::int64_t pause_ns_;

@@ -31,7 +31,9 @@ constexpr std::array<AcmeRemedy, 12> kAcmeRemedies{{
     {"caa", "a CAA record forbids this authority", "add the authority to the CAA records of the domain"},
     {"rejectedIdentifier", "the authority issues no certificate for this name",
      "correct the host, or give the route a certificate from a secret"},
-    {"rateLimited", "a limit of the authority is reached", "the order is repeated when the authority allows it"},
+    {"rateLimited", "a limit of the authority is reached",
+     "the order is repeated when the authority allows it. Many hosts of one domain can share the certificate "
+     "of a route for *.DOMAIN"},
     {"externalAccountRequired", "the authority needs an account that you have with it",
      "put its key id and HMAC key into a secret, and name that in the setting acme.binding"},
     {"invalidContact", "the authority refuses the email address", "correct the setting acme.email"},

@@ -41,6 +41,30 @@ class CertificatesTest(unittest.TestCase):
             file.write(text)
         self.node.skein("secret", verb, name, path)
 
+    def install_hook(self, authority):
+        os.mkdir(self.programs, 0o755)
+        with open(os.open(self.programs + "/hook", os.O_CREAT | os.O_WRONLY, 0o755), "w", encoding="ascii") as file:
+            file.write('#!/bin/sh\necho "$1 $2" >> "$0.calls"\n[ "$1" = present ] && verb=set || verb=clear\n'
+                       'curl -fd "{\\"host\\":\\"$2\\",\\"value\\":\\"$3\\"}" http://%s:8055/$verb-txt\n'
+                       % authority.address)
+
+    def test_hosts_share_a_wildcard_whose_proof_is_in_another_zone(self):
+        node, authority = self.node, Authority(self.lab)
+        self.addCleanup(authority.close)
+        authority.add_record("set-cname", host="_acme-challenge.example.test.", target="proofs.other.test.")
+        node.stop()
+        node.wrapper = ["unshare", "--mount", "sh", "-ec", 'echo nameserver %s >"$0"; mount --bind "$0" '
+                        '/etc/resolv.conf; exec "$@"' % authority.address, node.home + "/resolv.conf"]
+        node.start()
+        self.install_hook(authority)
+        node.create("all", "--label", "skein.http.host=*.example.test", "--label", "skein.http.port=80")
+        node.skein("setting", "set", "acme.dns", "hook")
+        authority.name_in(node)
+        self.wait_served(authority.root, wait_for_source(node, "*.example.test", "authority"))
+        self.assertEqual(authority.orders_of(SHOP), 0)
+        with open(self.programs + "/hook.calls", encoding="ascii") as file:
+            self.assertEqual(file.readline(), "present proofs.other.test.\n")
+
     def test_the_newest_certificate_of_a_key_and_a_missing_issuer(self):
         def openssl(words):
             return subprocess.run(["openssl"] + words.split(), cwd=self.node.home, capture_output=True, text=True,
@@ -126,11 +150,7 @@ class CertificatesTest(unittest.TestCase):
         self.assertIn("Its certificate: a wildcard needs", node.skein("why", "any.example.test"))
         node.skein("setting", "set", "acme.dns", "hook")
         self.wait_error("install it on every manager", "*.example.test")
-        os.mkdir(self.programs, 0o755)
-        with open(os.open(self.programs + "/hook", os.O_CREAT | os.O_WRONLY, 0o755), "w", encoding="ascii") as file:
-            file.write('#!/bin/sh\necho "$1 $2" >> "$0.calls"\n[ "$1" = present ] && verb=set || verb=clear\n'
-                       'curl -fd "{\\"host\\":\\"$2\\",\\"value\\":\\"$3\\"}" http://%s:8055/$verb-txt\n'
-                       % authority.address)
+        self.install_hook(authority)
         node.skein("certificate", "renew", "*.example.test")
         self.wait_served(authority.root, certificate_of(node, "*.example.test"), "any.example.test")
 

@@ -183,6 +183,59 @@ TEST_F(CertifierTest, RetryAfterOutlastsALeaderAndAUser) {
   EXPECT_EQ(source(), CertificateFacts::AUTHORITY);
 }
 
+// As ZeroSSL and step-ca do it.
+TEST_F(CertifierTest, AProofThatFailsWhileTheOrderStaysOpenIsShownAndCanBeRepeated) {
+  authority.intercept = [](const AcmeCall& call) -> std::optional<AcmeAnswer> {
+    if (call.kind == Call::start_challenge) return AcmeAnswer{};
+    if (call.kind != Call::read_order && call.kind != Call::read_authorization) return std::nullopt;
+    return AcmeAnswer{.retry_after_ns = kDay,
+                      .cause = AcmeError{"connection", "port 80 is closed"},
+                      .authorization_url = call.url,
+                      .http = {call.url, true, ""}};
+  };
+  name_authority();
+  route("web", kShop);
+  pass(90 * kSecondNs);
+  EXPECT_THAT(certificate(kShop)->problem().text(), HasSubstr("port 80 is closed"));
+  authority.intercept = nullptr;
+  ASSERT_TRUE(renew(kShop));
+  pass(kAcmeMinute_ns);
+  EXPECT_EQ(source(), CertificateFacts::AUTHORITY);
+}
+
+TEST_F(CertifierTest, TheProofWaitsUntilTheEntryNodesKnowOfTheOrder) {
+  int silent = 3;
+  authority.intercept = [&](const AcmeCall& call) -> std::optional<AcmeAnswer> {
+    EXPECT_TRUE(call.kind != Call::start_challenge || silent < 0);
+    if (call.kind != Call::probe_entries || !call.is_ordered || silent-- <= 0) return std::nullopt;
+    return AcmeAnswer{.silent = {"10.0.0.1:80"}};
+  };
+  name_authority();
+  route("web", kShop);
+  pass(10 * kSecondNs);
+  EXPECT_EQ(source(), CertificateFacts::AUTHORITY);
+}
+
+TEST_F(CertifierTest, HostsShareTheCertificateOfTheirWildcard) {
+  name_authority();
+  set("acme.dns", "hook");
+  route("all", "*.example.com");
+  for (int number = 0; number < 60; ++number)
+    route("web" + std::to_string(number), std::to_string(number) + ".example.com");
+  route("deep", "a.b.example.com");
+  for (std::size_t orders = 2; orders <= 6; orders += 2) {
+    pass(orders == 2 ? kDay : 60 * kDay);
+    EXPECT_EQ(authority.orders.size(), orders);
+    EXPECT_EQ(source("59.example.com"), CertificateFacts::AUTHORITY);
+    EXPECT_EQ(certificate("59.example.com")->facts().not_after_ns(),
+              certificate("*.example.com")->facts().not_after_ns());
+  }
+  remove_service("all");
+  pass(60 * kDay);
+  EXPECT_EQ(authority.orders.size(), 6U + 61U);
+  EXPECT_EQ(unused_payloads(), 0U);
+}
+
 TEST_F(CertifierTest, AnOutageAtAnyCallKeepsTheOrder) {
   name_authority();
   for (const Call failing :
