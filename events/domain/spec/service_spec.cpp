@@ -128,10 +128,7 @@ Result<void> validate_updates(const ServiceSpec& spec) {
     return {};
   }
   if (auto valid = validate_update(spec.update()); !valid) return valid;
-  if (auto valid = validate_update(spec.rollback()); !valid) return valid;
-  if (spec.rollback().failure_action() == UpdateConfig::ROLLBACK)
-    return invalid("unrecognized update failure action rollback: a rollback cannot be rolled back");
-  return {};
+  return validate_update(spec.rollback());  // its action "rollback" pauses, as in Swarm
 }
 
 Result<void> validate_port(const PortConfig& port) {
