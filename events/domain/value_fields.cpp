@@ -217,7 +217,7 @@ constexpr auto kHarmlessLabels = std::to_array<std::string_view>({
 // The last word of skein.http.[ROUTE.]WORD. "passwords" and "certificate" name secrets.
 constexpr std::string_view kHarmlessRouteWords =
     "allow certificate drain-timeout host https idle-timeout maintenance maintenance-page passwords path port "
-    "protocol sticky strip-path timeout";
+    "log protocol rate-limit redirect sticky strip-path timeout";
 
 // One that is worded differently elsewhere is merely hidden.
 constexpr auto kPlainErrors = std::to_array<std::string_view>({
@@ -265,7 +265,9 @@ std::optional<TextClass> class_of(const google::protobuf::FieldDescriptor& field
 }
 
 bool is_harmless_label(std::string_view key) {
-  if (key.starts_with("skein.http.")) return has_listed_word(kHarmlessRouteWords, key.substr(key.rfind('.') + 1));
+  if (key.starts_with("skein.http."))
+    return !key.contains(".request-header.") && !key.contains(".response-header.") &&
+           has_listed_word(kHarmlessRouteWords, key.substr(key.rfind('.') + 1));
   return std::ranges::contains(kHarmlessLabels, key);
 }
 

@@ -36,7 +36,7 @@ std::uint32_t level_of(const Event& event) {
   if (alarms::is_about_alarms(event)) return alarms::kLevel;
   if (event.has_node_tunnel_set()) return tunnel::kLevel;
   if (event.body_case() > Event::kCertificateRemoved) return kLogLevel;  // aggregates of this release
-  if (route::has_log_label(spec)) return kLogLevel;
+  if (route::has_newer_labels(spec)) return kLogLevel;
   if (event.body_case() >= Event::kVolumeCreated) return 2;
   if (spec.task().container().has_pin() || route::has_routes(spec) || volume::names_driver(spec)) return 2;
   switch (event.body_case()) {

@@ -39,15 +39,21 @@ void each_stat_row(std::string_view answer, const Take& take) {
 
 std::optional<Workers> parse_workers(std::string_view answer) {
   Workers workers;
-  bool is_old = false;
+  std::multimap<std::uint64_t, std::uint64_t> by_age;  // the reloads since each began
   for (const std::string_view line : split_fields<std::string_view>(answer, '\n')) {
-    is_old |= line.starts_with("# old workers");
     std::vector<std::string_view> words = split_fields<std::string_view>(line, ' ');
     std::erase(words, "");
     if (words.size() < 3) continue;
-    if (words[1] == "master") workers.reloads = leading_number<std::uint64_t>(words[2]);
-    if (words[1] == "worker" && is_old) workers.old.push_back(leading_number<std::uint64_t>(words[0]));
-    if (words[1] == "worker" && !is_old) workers.current = leading_number<std::uint64_t>(words[0]);
+    const auto reloads = leading_number<std::uint64_t>(words[2]);
+    if (words[1] == "master") workers.reloads = reloads;
+    if (words[1] == "worker") by_age.emplace(reloads, leading_number<std::uint64_t>(words[0]));
+  }
+  // The youngest serves, although version 3.2 lists it among the old ones after a reload has failed.
+  for (const auto& [age, pid] : by_age) {
+    if (workers.current == 0)
+      workers.current = pid;
+    else
+      workers.old.push_back(pid);
   }
   return workers.current == 0 ? std::nullopt : std::optional{workers};
 }

@@ -4,7 +4,9 @@
 
 #include <cstdint>
 
+#include "actors/ports/certificate_ports.h"
 #include "events/base/route_port.h"
+#include "runtime/entry/backend_rules.h"
 #include "runtime/entry/request_line.h"
 #include "runtime/entry/route_options.h"
 
@@ -12,18 +14,28 @@ namespace skein::entry {
 namespace {
 
 constexpr int kProxyHopsMax = 3;
+constexpr const char* kOrderMark = "ORDER-";                    // hosts are looked up in lower case
 constexpr std::uint64_t kFirstHoldPort = 1025, kHoldPorts = 8;  // on the loopback of the ingress network
 
 // Old workers stay for their WebSockets. Without a task, a request is tried on `hold`, which refuses, once a second.
+// A head must fit into a buffer, less the room for the headers that routes set. Before 3.1, HAProxy takes one window of
+// an upload by HTTP/2 in each round trip.
 constexpr const char* kGlobalPart = R"(global
   fd-hard-limit 200000
   hard-stop-after 24h
   mworker-max-reloads 30
   ssl-default-bind-options ssl-min-ver TLSv1.2
   ssl-default-bind-ciphers ECDHE+AESGCM:ECDHE+CHACHA20
+  tune.bufsize 65536
+  tune.maxrewrite 12288
+  tune.http.maxhdr 1000
+.if version_before(3.1)
+  tune.h2.initial-window-size 1048576
+.endif
 defaults
   mode http
   balance roundrobin
+  option abortonclose
   option idle-close-on-response
   option redispatch 1
   retries 30
@@ -62,9 +74,11 @@ constexpr const char* kLookUpPart = R"(  http-request set-var(txn.{0}) var(txn.h
   http-request set-var(txn.{0}) str(*.),concat(,txn.domain),concat(,txn.{1}),map_beg({2}) {4}
 )";
 
-// A task may read "/a/../admin" or "//%61dmin" as "/admin", whose route may need a password.
+// A task may read "/a/../admin" or "//%61dmin" as "/admin", whose route may need a password. Browsers send the
+// sign of "/100%" as it is.
 constexpr const char* kOddPathPart = R"(  acl odd var(txn.path) -m reg '[%;\\]|/[./]'
-  http-request set-var(txn.plain) 'var(txn.path),url_dec,lower,regsub("\\\\",/,g),regsub(";[^/]*",,g)' if odd
+  http-request set-var(txn.escaped) 'var(txn.path),regsub("(?!%u?[0-9a-f]{2})%",%25,g)' if odd
+  http-request set-var(txn.plain) 'var(txn.escaped),url_dec,lower,regsub("\\\\",/,g),regsub(";[^/]*",,g)' if odd
   http-request set-var(txn.plain) 'var(txn.plain),regsub("/[.]?/([.]?/)*",/,g)' if { var(txn.plain) -m found }
 )";
 
@@ -126,27 +140,33 @@ std::string client_rules(const EntrySettings& settings) {
   return text;
 }
 
-std::string fixed_answers(const EntrySettings& settings) {
-  std::string text =
-      "  http-request return status 200 content-type text/plain string ok if { path /.well-known/skein/health }\n";
-  if (settings.account_thumbprint().empty()) return text;
-  return text + fmt::format(
-                    "  http-request return status 200 content-type text/plain lf-string \"%[path,field(-1,/)].{}\" "
-                    "if {{ path_beg /.well-known/acme-challenge/ }} {{ path_reg ^/[^/]+/[^/]+/[A-Za-z0-9_-]+$ }}\n",
-                    settings.account_thumbprint());
+constexpr const char* kHealthPart =
+    "  http-request return status 200 content-type text/plain string ok if { path /.well-known/skein/health }\n";
+
+// Other challenges go to the tasks, which may have an ACME client of their own.
+constexpr const char* kChallengePart = R"(  acl challenge path_beg /.well-known/acme-challenge/
+  acl has_token path_reg ^/[^/]+/[^/]+/[A-Za-z0-9_-]+$
+  acl ours path_end /{}
+  acl ours str({}),concat(,txn.host,/),map_beg({}) -m found
+  http-request return status 200 content-type text/plain lf-string "%[path,field(-1,/)].{}" if challenge has_token ours
+)";
+
+std::string challenge_rules(const EntrySettings& settings) {
+  if (settings.account_thumbprint().empty()) return {};
+  return fmt::format(kChallengePart, kProbeToken, kOrderMark, path_of(kMapFile), settings.account_thumbprint());
 }
 
 // An offer to upgrade to h2c is dropped: for a task that speaks HTTP/2, HAProxy would turn it into CONNECT.
 // Programs in the style of CGI read X_Forwarded_For as X-Forwarded-For.
-std::string routing_rules() {
+std::string routing_rules(const EntrySettings& settings) {
   const std::string map = path_of(kMapFile);
   return R"(  acl host_is_plain req.fhdr(host) -m reg '^([A-Za-z0-9._-]*|\[[0-9A-Fa-f:.]*\])(:[0-9]*)?$'
   http-request set-var(txn.host) req.fhdr(host),field(1,:),rtrim(.),lower
   http-request deny deny_status 400 if { req.fhdr(host) -m found } !host_is_plain
   http-request set-var(txn.domain) var(txn.host),field(2,.,0)
   http-request set-var(txn.path) path,lower,concat(/)
-)" + fmt::format(kLookUpPart, "route", "path", map, "", "if !{ var(txn.route) -m found }") +
-         kOddPathPart +
+)" + challenge_rules(settings) +
+         fmt::format(kLookUpPart, "route", "path", map, "", "if !{ var(txn.route) -m found }") + kOddPathPart +
          fmt::format(kLookUpPart, "other", "plain", map, "if { var(txn.plain) -m found }",
                      "if { var(txn.plain) -m found } !{ var(txn.other) -m found }") +
          R"(  http-request deny deny_status 400 if { var(txn.plain) -m sub /../ }
@@ -173,12 +193,15 @@ std::string routing_rules() {
 std::string backend_section(std::size_t number, const EntryRoute& route, std::uint64_t hold_port) {
   std::string text = fmt::format("backend {}\n", backend_name(number));
   text += logged_fields_rule(route.spec());
+  text += rate_limit_rules(backend_name(number), route.spec());
   text += backend_option_rules(route.page().empty() ? "" : path_of(page_file(number)));
   if (!route.users().empty()) text += fmt::format(kPasswordPart, backend_name(number), kTooManyGuesses);
+  text += header_rules(route.spec()) + redirect_rule(route.spec());
   text += fmt::format("  server {} 127.0.0.1:{} backup pool-max-conn 0 send-proxy-v2 proxy-v2-options unique-id\n",
                       kHoldServer, hold_port);
   for (const RouteTarget& target : route.targets())
     text += fmt::format("  server {} {}\n", server_name(target), server_settings(route.key(), target));
+  text += rate_limit_table(backend_name(number), route.spec());
   if (!route.users().empty()) text += fmt::format("userlist {}\n", backend_name(number));
   for (const RouteUser& user : route.users()) text += fmt::format("  user {} password {}\n", user.name(), user.hash());
   return text;
@@ -189,7 +212,7 @@ std::string backend_section(std::size_t number, const EntryRoute& route, std::ui
 std::string backend_name(std::size_t number) { return fmt::format("b{}", number); }
 
 std::string server_name(const RouteTarget& target) {
-  return fmt::format("{}_{}{}", target.task_id(), target.port(), target.h2c() ? "h2" : "");
+  return fmt::format("{}_{}{}{}", target.task_id(), target.port(), target.h2c() ? "h2" : "", target.tls() ? "s" : "");
 }
 
 std::string task_of_server(const std::string& name) { return name.substr(0, name.rfind('_')); }
@@ -198,14 +221,24 @@ std::uint32_t port_to_connect(const std::string& route_key, const RouteTarget& t
   return masked_port(target.port(), route_port_mask(route_key.substr(0, route_key.find('.'))));
 }
 
-// A server that is added by a command keeps no idle connections unless it is told to.
+// A server that is added by a command keeps no idle connections unless it is told to. A task's certificate is not
+// checked: the cluster has given it the address.
 std::string server_settings(const std::string& route_key, const RouteTarget& target) {
-  return fmt::format("{}:{} weight {} pool-max-conn -1 pool-purge-delay 2s{}", target.addr(),
-                     port_to_connect(route_key, target), target.weight(), target.h2c() ? " proto h2" : "");
+  return fmt::format("{}:{} weight {} pool-max-conn -1 pool-purge-delay 2s{}{}{}", target.addr(),
+                     port_to_connect(route_key, target), target.weight(),
+                     target.tls() ? " ssl verify none sni req.hdr(host),field(1,:)" : "",
+                     target.tls() && target.h2c() ? " alpn h2" : "", target.h2c() ? " proto h2" : "");
+}
+
+std::map<std::string, std::string> order_entries(const RouteChanges& changes) {
+  if (!changes.has_orders()) return {{kOrderMark, "open"}};
+  std::map<std::string, std::string> entries;
+  for (const std::string& host : changes.orders().hosts()) entries[kOrderMark + host + "/"] = "open";
+  return entries;
 }
 
 std::string certificate_file(const std::string& host) {
-  return "load/" + (host.starts_with('*') ? "_" + host.substr(1) : host);
+  return "load/" + (host.starts_with('*') ? "+" + host.substr(1) : host);
 }
 
 std::string certificate_line(const ProxyContent& content, const std::string& host) {
@@ -223,14 +256,14 @@ std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool
   config.insert(config.find("  balance"), fmt::format("  source {}\n", content.own_address));
   for (const char* name : {"http", "https"}) config += fmt::format(kSuccessorPart, name, kFolderPath);
   config += "frontend entry\n" + bind_lines(has_ipv6) + request_log_rules(kFirstSocket + web_socket_count(has_ipv6)) +
-            client_rules(content.settings) + fixed_answers(content.settings) + routing_rules() +
-            held_frontend(hold_port);
+            client_rules(content.settings) + kHealthPart + routing_rules(content.settings) + held_frontend(hold_port);
   for (const auto& [key, backend] : content.backends) {
     config += backend_section(backend.number, backend.route, hold_port);
     for (const auto& [place, value] : map_entries(backend_name(backend.number), backend.route))
       map += fmt::format("{} {}\n", place, value);
     if (!backend.route.page().empty()) files[page_file(backend.number)] = backend.route.page();
   }
+  for (const auto& [key, value] : content.orders) map += fmt::format("{} {}\n", key, value);
   for (std::size_t number = content.next_backend; number < content.backend_end; ++number)
     config += backend_section(number, {}, hold_port);
   for (const auto& [host, pem] : content.certificates) {

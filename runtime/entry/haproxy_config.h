@@ -33,6 +33,7 @@ struct ProxyContent {
   std::map<std::string, Backend> backends;          // by EntryRoute.key
   std::map<std::string, std::string> certificates;  // PEM by host
   std::map<std::string, int> http2_routes;          // by host: how many of its routes have tasks that speak HTTP/2
+  std::map<std::string, std::string> orders;        // entries of the map; see order_entries()
   std::size_t next_backend = 0;                     // this one and those up to `backend_end` are spare
   std::size_t backend_end = 0;
 };
@@ -40,6 +41,9 @@ struct ProxyContent {
 // The files by their names in the folder. Those below load/ are needed only until HAProxy has read them.
 // `reloads`: of the master, with the one that these files are for.
 std::map<std::string, std::string> proxy_files(const ProxyContent& content, bool has_ipv6, std::uint64_t reloads);
+
+// The entries of the map that name the hosts whose challenges the proxy answers.
+std::map<std::string, std::string> order_entries(const RouteChanges& changes);
 
 std::string backend_name(std::size_t number);
 std::string server_name(const RouteTarget& target);

@@ -24,6 +24,7 @@
 #include <vector>
 
 #include "events/base/files.h"
+#include "events/base/text.h"
 #include "events/domain/spec/route_labels.h"
 #include "netmesh/plan/names.h"
 
@@ -193,8 +194,11 @@ Result<void> HaproxyProcess::write_files(const ProxyContent& content, gid_t grou
   return {};
 }
 
+// An alert continues on indented lines.
 Refusal HaproxyProcess::alerts() const {
-  std::istringstream log{read_text(folder_ + kLogFile)};
+  std::string text = read_text(folder_ + kLogFile);
+  replace_text(text, "\n  ", " ");
+  std::istringstream log{text};
   std::string last = "it has not begun to serve";
   for (std::string line; std::getline(log, line); last = line)
     if (line.starts_with("[ALERT]") && line.find("the sockets from the old") == line.npos)
@@ -202,12 +206,17 @@ Refusal HaproxyProcess::alerts() const {
   return {Errc::fault, "haproxy: " + last};
 }
 
+// Version 3.2 lists a worker that is still reading its files.
 Result<void> HaproxyProcess::await_worker(const std::optional<Workers>& before) const {
   const auto deadline = std::chrono::steady_clock::now() + kLoadTime;
   while (master_.alive() && std::chrono::steady_clock::now() < deadline && gate_.wait_for(kLoadPoll)) {
     const std::optional<Workers> now = workers();
-    if (now && (!before || now->current != before->current)) return {};
-    if (now && now->reloads > before->reloads) return alerts();
+    if (!now) continue;
+    if (before && now->current == before->current) {
+      if (now->reloads > before->reloads) return alerts();
+    } else if (const Result<std::string> info = ask(now->current, "show info"); info && info->contains("\nPid: ")) {
+      return {};
+    }
   }
   return master_.alive() ? Refusal{Errc::fault, "haproxy does not answer"} : alerts();
 }
@@ -237,14 +246,13 @@ Result<void> HaproxyProcess::start(const ProxyContent& content, int network_name
   if (Result<void> written = write_files(content, group, 0); !written) return written;
   const UniqueFd folder{::open(folder_.c_str(), O_PATH | O_CLOEXEC)};
   ProcessSpec spec;
-  // HAProxy must be able to enter its working directory.
+  spec.folder = "/";  // HAProxy must be able to enter its working directory
+  spec.oom_score_adj.clear();
   spec.argv = {setpriv,
                fmt::format("--reuid={}", user),
                fmt::format("--regid={}", group),
                "--clear-groups",
                "--no-new-privs",
-               "env",
-               "--chdir=/",
                haproxy,
                "-W",
                "-f",

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -169,6 +170,8 @@ std::set<std::string> NodeEntry::find_busy(const Workers& workers) {
       const Result<std::string> answer = haproxy_.ask(worker, "show stat " + question + " 4 -1");
       for (const ServerCounters& one : parse_servers(answer ? *answer : "")) {
         if (plan_.is_target(one.backend, one.server)) continue;
+        if (one.active > 0 && plan_.is_lost(one.backend, one.server))
+          std::ignore = haproxy_.ask(worker, "shutdown sessions server " + one.backend + "/" + one.server);
         if (one.active > 0) busy.insert(task_of_server(one.server));
         if (one.active == 0 && (worker != workers.current || !is_loaded_)) continue;
         const Result<std::string> deleted =

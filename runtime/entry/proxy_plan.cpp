@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "events/domain/stamp.h"
+#include "runtime/entry/backend_rules.h"
 #include "runtime/entry/route_options.h"
 
 namespace skein::entry {
@@ -14,8 +15,13 @@ namespace {
 constexpr std::size_t kSpareBackendsMin = 64;
 constexpr std::size_t kCommandsMax = 2000;  // a reload is quicker than more
 
+std::string own_rules_of(const RouteSpec& route) {
+  return rate_limit_rules({}, route) + rate_limit_table({}, route) + header_rules(route) + redirect_rule(route);
+}
+
 bool has_same_files(const EntryRoute& a, const EntryRoute& b) {
-  return a.page() == b.page() && std::ranges::equal(a.spec().logged(), b.spec().logged()) &&
+  return a.page() == b.page() && own_rules_of(a.spec()) == own_rules_of(b.spec()) &&
+         std::ranges::equal(a.spec().logged(), b.spec().logged()) &&
          std::ranges::equal(a.users(), b.users(), [](const RouteUser& x, const RouteUser& y) { return same(x, y); });
 }
 
@@ -80,6 +86,7 @@ void ProxyPlan::add(const RouteChanges& changes) {
     content_.settings = changes.settings();
     has_new_settings_ = true;
   }
+  if (changes.complete() || changes.has_orders()) new_orders_ = order_entries(changes);
   for (const std::string& key : changes.routes_gone()) new_routes_[key] = {};
   for (const EntryRoute& route : changes.routes()) new_routes_[route.key()] = route;
   for (const std::string& host : changes.certificates_gone()) new_certificates_[host] = {};
@@ -145,6 +152,10 @@ ProxySteps ProxyPlan::take() {
   for (const auto& [host, pem] : std::exchange(new_certificates_, {})) change_certificate(host, pem, steps);
   MapEntries before;
   MapEntries after;
+  if (const std::optional<MapEntries> orders = std::exchange(new_orders_, {})) {
+    before = std::exchange(content_.orders, *orders);
+    after = *orders;
+  }
   for (const auto& [key, route] : std::exchange(new_routes_, {}))
     change_route(key, route.key().empty() ? nullptr : &route, steps, before, after);
   change_map(before, after, steps);
@@ -163,6 +174,12 @@ bool ProxyPlan::is_target(const std::string& backend, const std::string& server)
          std::ranges::any_of(content_.backends.at(key->second).route.targets(), [&](const RouteTarget& target) {
            return server.starts_with(target.task_id()) && server_name(target) == server;
          });
+}
+
+bool ProxyPlan::is_lost(const std::string& backend, const std::string& server) const {
+  const auto key = key_of_backend_.find(backend);
+  return key != key_of_backend_.end() &&
+         std::ranges::contains(content_.backends.at(key->second).route.lost_tasks(), task_of_server(server));
 }
 
 }  // namespace skein::entry

@@ -2,6 +2,7 @@
 // reload. The work is linear in the size of the changes. Pure; one owner.
 #pragma once
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -36,6 +37,7 @@ class ProxyPlan {
   const ProxyContent& content() const { return content_; }
   const std::set<std::string>& counted() const { return counted_; }  // names of backends
   bool is_target(const std::string& backend, const std::string& server) const;
+  bool is_lost(const std::string& backend, const std::string& server) const;  // its node is down
 
  private:
   using MapEntries = std::map<std::string, std::string>;
@@ -47,6 +49,7 @@ class ProxyPlan {
   ProxyContent content_;
   std::map<std::string, std::string> key_of_backend_;
   std::set<std::string> counted_;
+  std::optional<MapEntries> new_orders_;
   bool awaits_more_ = false;
   bool has_new_settings_ = false;
   std::map<std::string, EntryRoute> new_routes_;         // without a key: gone

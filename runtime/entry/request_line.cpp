@@ -13,6 +13,7 @@ namespace skein::entry {
 namespace {
 
 constexpr std::int64_t kMillisecond_ns = 1'000'000;
+constexpr std::uint32_t kClientLeftStatus = 499;  // before the answer; as in the logs of nginx and Traefik
 constexpr std::size_t kTimeDigits = 13;
 constexpr std::int64_t kTimeMax_ms = INT64_MAX / kMillisecond_ns;
 constexpr std::string_view kGapWord = "lost";
@@ -128,6 +129,7 @@ std::optional<RequestLine> parse_request_line(std::string_view line) {
   for (std::string_view* field : {&out.bytes, &out.ending, &out.client, &out.method, &out.key, &out.server, &out.scheme,
                                   &out.path, &out.host, &out.more})
     *field = take_field(line);
+  if (out.ending == "CH" || out.ending == "CC" || out.ending == "CQ") out.status = kClientLeftStatus;
   if (out.method == "<BADREQ>") {
     out.method = out.path = {};
     return out;

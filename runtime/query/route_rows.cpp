@@ -15,7 +15,11 @@ std::vector<std::string> RouteRow::options() const {
   if (!spec.passwords().empty()) words.emplace_back("passwords");
   if (!spec.certificate().empty()) words.emplace_back("certificate");
   if (spec.strips_path()) words.emplace_back("strip-path");
-  if (spec.h2c()) words.emplace_back("h2c");
+  if (spec.h2c() || spec.tls()) words.emplace_back(!spec.tls() ? "h2c" : spec.h2c() ? "grpcs" : "protocol=https");
+  if (!spec.redirect().empty()) words.push_back("redirect=" + spec.redirect());
+  if (!spec.request_headers().empty() || !spec.response_headers().empty()) words.emplace_back("headers");
+  if (spec.rate_limit() != 0)
+    words.push_back("rate-limit=" + std::to_string(spec.rate_limit()) + "/" + go_duration(spec.rate_period_ns()));
   if (!spec.sticky_cookie().empty()) words.emplace_back("sticky");
   if (spec.logs_nothing() || !spec.logged().empty()) words.emplace_back(spec.logs_nothing() ? "log=off" : "log");
   if (spec.timeout_ns() != 0) words.push_back("timeout=" + go_duration(spec.timeout_ns()));

@@ -7,6 +7,7 @@
 #include "actors/plan/route/route_files.h"
 #include "events/base/check.h"
 #include "events/domain/spec/route_labels.h"
+#include "runtime/entry/backend_rules.h"
 #include "runtime/entry/haproxy_answers.h"
 #include "runtime/entry/request_line.h"
 #include "runtime/entry/route_options.h"
@@ -21,7 +22,8 @@ void check_route_text(const std::string& value) { CHECK(value.find_first_of(" \t
 
 SKEIN_FUZZ(
     route_labels, "host=a.test,*.b.test|port=80|path=/api,/v1.0|strip-path=true|sticky=id|allow=10.0.0.0/8,::1",
-    "x.host=a.test|x.port=1|x.timeout=5s|x.https=off|x.passwords=users|x.maintenance=true|x.log=query,User-Agent") {
+    "x.host=a.test|x.port=1|x.timeout=5s|x.https=off|x.passwords=users|x.maintenance=true|x.log=query,User-Agent",
+    "host=a_b.test|redirect=http://c.test:81/D|rate-limit=5/1m|request-header.X-A=$b \"c\"|response-header.Server=") {
   skein::ServiceSpec spec;
   std::istringstream labels{std::string{input}};
   for (std::string key, value; std::getline(labels, key, '=') && std::getline(labels, value, '|');) {
@@ -31,7 +33,10 @@ SKEIN_FUZZ(
   for (const skein::RouteSpec& route : skein::route::routes_of(spec)) {
     for (const auto* list : {&route.hosts(), &route.paths(), &route.allowed(), &route.logged()})
       std::ranges::for_each(*list, check_route_text);
-    check_route_text(route.name() + route.sticky_cookie());
+    check_route_text(route.name() + route.sticky_cookie() + route.redirect());
+    const std::string rules = skein::entry::header_rules(route);
+    CHECK(std::ranges::count(rules, '\n') == route.request_headers_size() + route.response_headers_size());
+    CHECK(rules.find_first_of("\"'#$\\") == rules.npos);
     skein::EntryRoute entry;
     *entry.mutable_spec() = route;
     for (const auto& [key, value] : skein::entry::map_entries("b1", entry)) {

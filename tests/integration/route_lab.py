@@ -13,6 +13,7 @@ import threading
 from lab import wait_until
 
 SITE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "route_site.py")
+MIRROR = os.path.join(os.path.dirname(SITE), "mirror_site.py")
 Answer = collections.namedtuple("Answer", "status headers text")
 
 

@@ -60,8 +60,12 @@ void RouteUpdates::set_cluster(const Cluster& cluster) {
 }
 
 void RouteUpdates::set_node(const Node& node, bool removed) {
-  const bool is_unreachable = removed || node::is_down_or_disconnected(node);
-  if (is_unreachable ? !unreachable_nodes_.insert(node.id()).second : unreachable_nodes_.erase(node.id()) == 0) return;
+  if (removed || node::is_down_or_disconnected(node)) {
+    const NodeStatus::State state = removed ? NodeStatus::DOWN : node.status().state();
+    if (std::exchange(unreachable_nodes_[node.id()], state) == state) return;
+  } else if (unreachable_nodes_.erase(node.id()) == 0) {
+    return;
+  }
   for (const auto& [id, known] : services_)
     for (const auto& [task_id, task] : known.tasks)
       if (task.first->node_id() == node.id()) changed_services_.insert(id);
@@ -85,7 +89,12 @@ void RouteUpdates::set_object(const Object& object, bool removed) {
   } else {
     contents_[name] = file ? file->spec().payload() : certificate->pem_payload();
   }
-  if (certificate) changed_hosts_.insert(object.name());
+  if (certificate) {
+    changed_hosts_.insert(object.name());
+    const bool is_ordered = !removed && certificate->has_order();
+    has_new_orders_ |=
+        is_ordered ? ordered_hosts_.insert(object.name()).second : ordered_hosts_.erase(object.name()) > 0;
+  }
   if (const auto users = file_users_.find(name); users != file_users_.end())
     changed_services_.insert(users->second.begin(), users->second.end());
 }
@@ -135,14 +144,17 @@ void RouteUpdates::add_targets(const RoutedService& known, EntryRoute& entry) co
   for (const auto& [id, running] : known.tasks) {
     const Task& task = *running.first;
     const std::string address = address_on(task, settings_.network_id());
-    if (address.empty() || !is_runnable_desired(task.desired()) || unreachable_nodes_.contains(task.node_id()))
-      continue;
+    const auto unreachable = unreachable_nodes_.find(task.node_id());
+    if (unreachable != unreachable_nodes_.end() && unreachable->second == NodeStatus::DOWN) entry.add_lost_tasks(id);
+    if (address.empty() || !is_runnable_desired(task.desired()) || unreachable != unreachable_nodes_.end()) continue;
     const RouteSpec* old = outdated.route_of(*running.second);
     RouteTarget* target = entry.add_targets();
     target->set_task_id(id);
     target->set_addr(address);
-    target->set_port(old != nullptr ? old->port() : entry.spec().port());
-    target->set_h2c(old != nullptr ? old->h2c() : entry.spec().h2c());
+    const RouteSpec& own = old != nullptr && old->redirect().empty() ? *old : entry.spec();
+    target->set_port(own.port());
+    target->set_h2c(own.h2c());
+    target->set_tls(own.tls());
     (canary::has_task(*known.service, task) ? new_ones : old_ones).push_back(target);
   }
   const Canary& canary = known.service->canary();
@@ -172,7 +184,8 @@ EntryRoute RouteUpdates::entry_route(const RoutedService& known, const RouteSpec
   entry.set_key(route::key_of(known.service->id(), route));
   *entry.mutable_spec() = route;
   entry.set_service_name(spec.name());
-  add_targets(known, entry);
+  const bool has_tasks = route.redirect().empty();
+  if (has_tasks) add_targets(known, entry);
   const auto lacks_ingress = [this](const auto& running) {
     const auto& [task, version] = running.second;
     return address_on(*task, settings_.network_id()).empty() && route::needs_ingress(version->spec());
@@ -182,8 +195,8 @@ EntryRoute RouteUpdates::entry_route(const RoutedService& known, const RouteSpec
         "some tasks are not on the ingress network; replace them with "
         "docker service update --force " +
         spec.name();
-  entry.set_counted(known.service->canary().active());
-  entry.set_refuses(spec.has_replicated() && spec.replicated().replicas() == 0);
+  entry.set_counted(has_tasks && known.service->canary().active());
+  entry.set_refuses(has_tasks && spec.has_replicated() && spec.replicated().replicas() == 0);
   for (const RouteFile& file : route_files(spec, route)) {
     if (file.use == RouteFile::Use::certificate) continue;
     const Result<void> added = add_file(file, entry);
@@ -255,6 +268,8 @@ void RouteUpdates::rebuild_certificate(const std::string& host, RouteChanges& ch
 RouteChanges RouteUpdates::take() {
   RouteChanges changes;
   if (std::exchange(has_new_settings_, false)) *changes.mutable_settings() = settings_;
+  if (std::exchange(has_new_orders_, false))
+    changes.mutable_orders()->mutable_hosts()->Assign(ordered_hosts_.begin(), ordered_hosts_.end());
   for (const std::string& id : std::exchange(changed_services_, {})) rebuild(id, changes);
   for (const std::string& host : std::exchange(changed_hosts_, {})) rebuild_certificate(host, changes);
   return changes;
@@ -264,6 +279,7 @@ RouteChanges RouteUpdates::whole() const {
   RouteChanges changes;
   changes.set_complete(true);
   *changes.mutable_settings() = settings_;
+  changes.mutable_orders()->mutable_hosts()->Assign(ordered_hosts_.begin(), ordered_hosts_.end());
   for (const auto& [key, route] : told_) *changes.add_routes() = route;
   for (const auto& [host, pem] : told_certificates_) {
     EntryCertificate& certificate = *changes.add_certificates();

@@ -61,7 +61,8 @@ class RouteUpdates {
 
   ReadPayload read_;
   EntrySettings settings_;
-  std::set<std::string> unreachable_nodes_;
+  std::map<std::string, NodeStatus::State> unreachable_nodes_;
+  std::set<std::string> ordered_hosts_;
   std::map<FileName, std::string> contents_;  // digests of payloads, also of certificates
   std::map<FileName, std::set<std::string>> file_users_;
   std::map<std::string, RoutedService> services_;
@@ -71,7 +72,7 @@ class RouteUpdates {
   std::map<std::string, EntryRoute> told_;  // by key
   std::map<std::string, std::string> told_certificates_;
   std::map<std::string, std::string> problems_;  // by key
-  bool has_new_settings_ = false;
+  bool has_new_settings_ = false, has_new_orders_ = false;
   std::set<std::string> changed_services_, changed_hosts_;
 };
 

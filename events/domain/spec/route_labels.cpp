@@ -28,6 +28,12 @@ constexpr std::size_t kQuotedBytesMax = 80;
 constexpr int kLoggedMax = 6;
 constexpr std::int64_t kTimeMin_ns = 1'000'000;
 constexpr std::int64_t kTimeMax_ns = std::int64_t{7} * 86'400 * 1'000'000'000;
+constexpr unsigned kRateMax = 1'000'000;
+constexpr std::int64_t kRatePeriodMin_ns = 1'000'000'000, kRatePeriodMax_ns = 86'400 * kRatePeriodMin_ns;
+constexpr int kHeadersMax = 50;
+constexpr std::string_view kRequestHeaderKey = "request-header", kResponseHeaderKey = "response-header";
+constexpr auto kFramingHeaders = std::to_array<std::string_view>(
+    {"connection", "content-length", "keep-alive", "te", "trailer", "transfer-encoding", "upgrade"});
 
 using Texts = google::protobuf::RepeatedPtrField<std::string>;
 
@@ -62,7 +68,7 @@ Result<std::string> canonical_host(const std::string& typed) {
   if (host.ends_with('.')) host.pop_back();
   const std::string_view name = std::string_view{host}.substr(host.starts_with("*.") ? 2 : 0);
   const auto is_part = [](const std::string& part) {
-    return part.size() <= kHostPartBytesMax && part.front() != '-' && part.back() != '-' && consists_of(part, "-");
+    return part.size() <= kHostPartBytesMax && part.front() != '-' && part.back() != '-' && consists_of(part, "-_");
   };
   if (name.empty() || host.size() > kHostBytesMax || name.starts_with('.') || name.ends_with('.') ||
       name.find("..") != name.npos || !std::ranges::all_of(split_list(name, "."), is_part))
@@ -156,9 +162,57 @@ Result<void> set_https(RouteSpec& route, const std::string& value) {
 }
 
 Result<void> set_protocol(RouteSpec& route, const std::string& value) {
-  if (value != "http" && value != "h2c" && value != "grpc") return expected("http, h2c or grpc", value);
-  route.set_h2c(value != "http");
+  route.set_h2c(value == "h2c" || value == "grpc" || value == "grpcs");
+  route.set_tls(value == "https" || value == "grpcs");
+  if (value != "http" && !route.h2c() && !route.tls()) return expected("http, https, h2c, grpc or grpcs", value);
   return {};
+}
+
+// "example.com", or "http://example.com:8080/Shop/"
+Result<void> set_redirect(RouteSpec& route, const std::string& value) {
+  const std::string scheme = lower_case(value).starts_with("http://") ? "http://" : "https://";
+  const std::string rest = value.substr(lower_case(value).starts_with(scheme) ? scheme.size() : 0);
+  const std::string authority = rest.substr(0, rest.find('/')), path = rest.substr(authority.size());
+  const std::string name = authority.substr(0, authority.find(':')), port = authority.substr(name.size());
+  const Result<std::string> host = canonical_host(name);
+  RouteSpec other;
+  if (!host || host->starts_with('*') || (!port.empty() && !set_port(other, port.substr(1))) || !canonical_path(path))
+    return expected("a host such as example.com, or a URL such as https://example.com/shop without a query", value);
+  route.set_redirect(scheme + *host + port + path.substr(0, path.find_last_not_of('/') + 1));
+  return {};
+}
+
+// "100/s", "600/10m"
+Result<void> set_rate_limit(RouteSpec& route, const std::string& value) {
+  const std::size_t slash = std::min(value.find('/'), value.size());
+  const std::optional<unsigned> count = whole_number(value.substr(0, slash));
+  const std::string period = value.substr(std::min(slash + 1, value.size()));
+  const Result<std::int64_t> ns = parse_duration(period.size() == 1 && is_letter(period[0]) ? "1" + period : period);
+  if (!count || *count == 0 || *count > kRateMax || !ns || *ns < kRatePeriodMin_ns || *ns > kRatePeriodMax_ns)
+    return expected("a number of requests in 1s to 24h, such as 100/s or 600/10m", value);
+  route.set_rate_limit(*count);
+  route.set_rate_period_ns(*ns);
+  return {};
+}
+
+// The value is not repeated, because it may be a token.
+Result<void> add_header(google::protobuf::RepeatedPtrField<RouteHeader>& headers, const std::string& typed,
+                        const std::string& value) {
+  const std::string name = lower_case(typed);
+  if (name.empty() || name.size() > kWordBytesMax || !is_alphanumeric(name[0]) || !consists_of(name, "-_"))
+    return Refusal{Errc::invalid, "the name of a header consists of letters, digits, hyphens and underscores"};
+  if (std::ranges::contains(kFramingHeaders, name)) return Refusal{Errc::invalid, "only the proxy sets this header"};
+  if (std::ranges::contains(headers, name, &RouteHeader::name))
+    return Refusal{Errc::invalid, "another label sets the same header"};
+  if (std::ranges::any_of(value, [](unsigned char c) { return (c < ' ' && c != '\t') || c == 0x7f; }))
+    return Refusal{Errc::invalid, "must be one line"};
+  RouteHeader& header = *headers.Add();
+  header.set_name(name);
+  header.set_value(value);
+  std::size_t bytes = 0;
+  for (const RouteHeader& each : headers) bytes += each.name().size() + each.value().size();
+  if (bytes <= kHeaderBytesMax && headers.size() <= kHeadersMax) return {};
+  return Refusal{Errc::invalid, "a route sets at most 50 headers and 8 KiB in each direction"};
 }
 
 Result<void> set_sticky(RouteSpec& route, const std::string& value) {
@@ -207,20 +261,25 @@ constexpr std::array kRouteKeys{
     RouteKey{"path", set_paths},
     RouteKey{"port", set_port},
     RouteKey{"protocol", set_protocol},
+    RouteKey{"rate-limit", set_rate_limit},
+    RouteKey{"redirect", set_redirect},
     RouteKey{"sticky", set_sticky},
     RouteKey{"strip-path", set_flag<&RouteSpec::set_strips_path>},
     RouteKey{"timeout", set_time<&RouteSpec::set_timeout_ns, kTimeMin_ns>},
 };
 
+bool is_header_key(std::string_view key) { return key == kRequestHeaderKey || key == kResponseHeaderKey; }
+
 Result<void> take_label(const Label& label, std::map<std::string, RouteSpec>& routes) {
   const std::string rest = label.key().substr(kLabelPrefix.size());
-  const std::size_t dot = rest.find('.');
+  const std::size_t dot = is_header_key(rest.substr(0, rest.find('.'))) ? rest.npos : rest.find('.');
   const std::string name = dot == rest.npos ? "" : rest.substr(0, dot);
   const std::string key = dot == rest.npos ? rest : rest.substr(dot + 1);
+  const std::string kind = key.substr(0, key.find('.'));
   if (dot == 0 || name.size() > kWordBytesMax || name != lower_case(name) || !consists_of(name, "-"))
     return Refusal{Errc::invalid, "the name of a route consists of lower-case letters, digits and hyphens"};
   const auto* known = std::ranges::find(kRouteKeys, key, &RouteKey::key);
-  if (known == kRouteKeys.end()) {
+  if (known == kRouteKeys.end() && !is_header_key(kind)) {
     std::vector<std::string> keys;
     keys.reserve(kRouteKeys.size());
     for (const RouteKey& each : kRouteKeys) keys.emplace_back(each.key);
@@ -233,22 +292,35 @@ Result<void> take_label(const Label& label, std::map<std::string, RouteSpec>& ro
     entry->second.set_name(name);
     entry->second.set_drain_ns(kDrainDefault_ns);
   }
-  return known->set(entry->second, trimmed(label.value()));
+  RouteSpec& route = entry->second;
+  if (!is_header_key(kind)) return known->set(route, trimmed(label.value()));
+  return add_header(kind == kRequestHeaderKey ? *route.mutable_request_headers() : *route.mutable_response_headers(),
+                    key.substr(std::min(kind.size() + 1, key.size())), trimmed(label.value()));
 }
 
 Refusal about(const RouteSpec& route, const char* key, const std::string& why) {
   return {Errc::invalid, "label " + label_of(route, key) + why};
 }
 
+bool redirects_to_itself(const RouteSpec& route) {
+  if (route.redirect().empty()) return false;
+  const std::string target = lower_case(route.redirect().substr(route.redirect().find("//") + 2)) + "/";
+  return std::ranges::any_of(host_paths_of(route),
+                             [&](const std::string& own) { return target.starts_with(own + "/"); });
+}
+
 Result<void> complete(RouteSpec& route) {
   if (route.hosts().empty()) return about(route, "host", " is missing: it names the route's hosts");
-  if (route.port() == 0) return about(route, "port", " is missing: it names the port on which the tasks listen");
+  if (!route.redirect().empty()) route.clear_port();
+  if (route.port() == 0 && route.redirect().empty())
+    return about(route, "port", " is missing: it names the port on which the tasks listen");
   if (route.https() == RouteSpec::OFF && !route.certificate().empty())
     return about(route, "certificate", ": HTTPS is off for this route");
   const auto is_address = [](const std::string& host) { return host.find_first_not_of("0123456789.") == host.npos; };
   if (route.https() == RouteSpec::REDIRECT && std::ranges::any_of(route.hosts(), is_address))
     return about(route, "host", ": HTTPS needs a name; for an IP address, set " + label_of(route, "https") + "=off");
   if (route.paths().empty()) route.add_paths("");
+  if (redirects_to_itself(route)) return about(route, "redirect", " leads to this route again");
   return {};
 }
 
@@ -290,10 +362,12 @@ std::string label_of(const RouteSpec& route, std::string_view key) {
   return std::string{kLabelPrefix} + (route.name().empty() ? "" : route.name() + ".") + std::string{key};
 }
 
-bool has_log_label(const ServiceSpec& spec) {
-  return std::ranges::any_of(spec.labels(), [](const Label& label) {
-    return label.key().starts_with(kLabelPrefix) && label.key().ends_with(".log");
-  });
+bool has_newer_labels(const ServiceSpec& spec) {
+  return has_routes(spec) && std::ranges::any_of(routes_of(spec), [](const RouteSpec& route) {
+           return route.logs_nothing() || !route.logged().empty() || route.tls() || !route.redirect().empty() ||
+                  !route.request_headers().empty() || !route.response_headers().empty() || route.rate_limit() != 0 ||
+                  std::ranges::any_of(route.hosts(), [](const std::string& host) { return host.contains('_'); });
+         });
 }
 
 bool has_routes(const ServiceSpec& spec) {

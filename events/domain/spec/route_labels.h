@@ -15,9 +15,10 @@
 namespace skein::route {
 
 inline constexpr std::string_view kLabelPrefix = "skein.http.";
-inline constexpr std::size_t kRoutesMax = 20;       // of a service
-inline constexpr std::size_t kListMax = 100;        // hosts, paths or addresses of a route
-inline constexpr std::size_t kHostPathsMax = 1000;  // hosts times paths, of a service
+inline constexpr std::size_t kRoutesMax = 20;         // of a service
+inline constexpr std::size_t kListMax = 100;          // hosts, paths or addresses of a route
+inline constexpr std::size_t kHostPathsMax = 1000;    // hosts times paths, of a service
+inline constexpr std::size_t kHeaderBytesMax = 8192;  // of those that a route sets in requests, and again in answers
 inline constexpr std::int64_t kDrainDefault_ns = 30'000'000'000;
 inline constexpr std::string_view kCookieDefault = "skein-task";
 inline constexpr std::uint16_t kHttpPort = 80;
@@ -25,7 +26,7 @@ inline constexpr std::uint16_t kHttpsPort = 443;
 
 std::string label_of(const RouteSpec& route, std::string_view key);  // "skein.http.api.port"
 bool has_routes(const ServiceSpec& spec);                            // cheap: it has such a label
-bool has_log_label(const ServiceSpec& spec);                         // which the previous release would refuse
+bool has_newer_labels(const ServiceSpec& spec);                      // which the previous release would refuse
 // Its tasks are on the ingress network: it has routes, or publishes a port by the routing mesh.
 bool needs_ingress(const ServiceSpec& spec);
 // It has routes or published ports. Other services may be meant to run once, such as a migration.

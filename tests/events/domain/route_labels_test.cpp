@@ -79,6 +79,20 @@ TEST(RouteLabels, AMalformedValueIsRefusedWithItsLabel) {
                                                       {"idle-timeout", "8d"},
                                                       {"sticky", "a;b"},
                                                       {"protocol", "h3"},
+                                                      {"redirect", "*.b.test"},
+                                                      {"redirect", "ftp://b.test"},
+                                                      {"redirect", "b.test/a?b"},
+                                                      {"redirect", "b.test:0"},
+                                                      {"redirect", "b.test/%[src]"},
+                                                      {"rate-limit", "10"},
+                                                      {"rate-limit", "0/s"},
+                                                      {"rate-limit", "5/ms"},
+                                                      {"request-header", "a"},
+                                                      {"request-header.a b", "a"},
+                                                      {"request-header.-m", "a"},
+                                                      {"response-header.Content-Length", "1"},
+                                                      {"response-header.a", "b\r\nc: d"},
+                                                      {"api.response-header.a", std::string(8192, 'b')},
                                                       {"maintenance", "yes"},
                                                       {"Admin.host", "a.test"},
                                                       {"a.b.host", "a.test"}};
@@ -93,6 +107,25 @@ TEST(RouteLabels, IncompleteAndOverlappingRoutesAreRefused) {
   ServiceSpec job = spec_with_route({});
   job.mutable_global_job();
   EXPECT_FALSE(parse_routes(job));
+}
+
+TEST(RouteLabels, ARedirectNeedsNoPortAndMustLeadElsewhere) {
+  const ServiceSpec spec = spec_with_route({{"www.host", "www.a.test"}, {"www.redirect", "A.test/Shop/"}});
+  EXPECT_EQ(routes_of(spec).at(1).redirect(), "https://a.test/Shop");
+  EXPECT_THAT(refusal_of_route({{"redirect", "a.test/b"}}), HasSubstr("leads to this route again"));
+  EXPECT_EQ(refusal_of_route({{"redirect", "a.test/new"}, {"path", "/old"}}), "accepted");
+}
+
+TEST(RouteLabels, WhatThePreviousReleaseRefusesIsKnown) {
+  EXPECT_FALSE(has_newer_labels(spec_with_route({{"protocol", "grpc"}})));
+  for (const auto& [key, value] : std::map<std::string, std::string>{{"host", "a_b.test"},
+                                                                     {"protocol", "https"},
+                                                                     {"log", "off"},
+                                                                     {"redirect", "b.test"},
+                                                                     {"rate-limit", "1/s"},
+                                                                     {"request-header.a", ""},
+                                                                     {"response-header.a", "b"}})
+    EXPECT_TRUE(has_newer_labels(spec_with_route({{key, value}}))) << key;
 }
 
 TEST(RouteLabels, APasswordInPlaceOfANameIsNotRepeated) {

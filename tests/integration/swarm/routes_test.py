@@ -185,7 +185,8 @@ class RoutesTest(unittest.TestCase):
         self.assertEqual(self.status("shop.test", "/admin/x", headers=basic("ann", "pä $s")), 200)
         self.assertEqual(self.status("shop.test", "/admin/x", headers=basic("ann", "wrong")), 401)
         for path in ("/admin", "/ADMIN/", "/%61dmin", "/x/../admin", "/x/%2e%2e/admin", "/./admin", "/admin;a/b",
-                     "/admin%2fx", "/\\admin", "/x/..;/admin", "/.//admin", "/%2fadmin", "http://shop.test//admin"):
+                     "/admin%2fx", "/\\admin", "/x/..;/admin", "/.//admin", "/%2fadmin", "http://shop.test//admin",
+                     "/%/../admin", "/%u0061dmin", "/%61dmin/100%"):
             self.assertIn(self.status("shop.test", path), (400, 401), path)
         self.assertEqual(self.status("shop.test/x", "/admin"), 400)
         for path in ("/a%20b", "/a//b", "/.well-known/x", "/a;b", "/a..b", "/?next=/../admin"):

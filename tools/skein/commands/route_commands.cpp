@@ -69,8 +69,8 @@ int list_routes(Session& session, const ReadFlags& flags) {
                {"OPTIONS", "Options"},
                {"ERROR", "Error"}}};
   for (const auto& [place, listed] : routes)
-    out.add({place, listed.service->spec().name(), std::to_string(listed.spec.port()), listed.https(),
-             tasks[listed.service->id()], route_options(listed), listed.problem(status)});
+    out.add({place, listed.service->spec().name(), listed.spec.port() == 0 ? "-" : std::to_string(listed.spec.port()),
+             listed.https(), tasks[listed.service->id()], route_options(listed), listed.problem(status)});
   const int shown = session.show(out, *options);
   if (!asked) session.console.err << "The state of the entry nodes is not known: " << asked.refusal().text << '\n';
   for (const std::string& line : entry_problems(status)) session.console.err << line << '\n';
@@ -151,9 +151,11 @@ Result<ExplainedRoute> explain_route(Session& session, const control::WhyRequest
     return Refusal{Errc::not_found, "no route has " + request.typed() + "; --at finds one that existed earlier"};
   const RouteRow& listed = routes.at(*place);
   const std::string options = route_options(listed);
+  const std::string relation =
+      listed.spec.port() == 0 ? "belongs to" : fmt::format("leads to port {} of", listed.spec.port());
   ExplainedRoute explained{listed.service->id(),
-                           {fmt::format("Route {} leads to port {} of service {}{}.", *place, listed.spec.port(),
-                                        listed.service->spec().name(), options.empty() ? "" : " (" + options + ")"),
+                           {fmt::format("Route {} {} service {}{}.", *place, relation, listed.service->spec().name(),
+                                        options.empty() ? "" : " (" + options + ")"),
                             last_route_change(session, listed, answer->index())}};
   if (const Result<RouteStatus> status = request.has_at() ? RouteStatus{} : ask_route_status(session)) {
     explained.sentences.push_back(listed.problem(*status));
