@@ -9,6 +9,7 @@
 #include "tools/skein/format/json_part.h"
 #include "tools/skein/migrate/migration_plan.h"
 #include "tools/skein/migrate/migration_table.h"
+#include "tools/skein/migrate/traefik_files.h"
 
 namespace skein::cli {
 namespace {
@@ -113,7 +114,66 @@ TEST_F(TraefikRoutesTest, MiddlewaresAreKeptOrRefusedByName) {
       of_secure("Host(`a`) && PathPrefix(`/x`)", {"routers.s.middlewares=m", "middlewares.m.stripprefix.prefixes=/x"}),
       "host=a path=/x port=8080 strip-path=true ");
   EXPECT_THAT(of_secure("Host(`a`)", {"routers.s.tls.options=clients@file"}), HasSubstr("option tls.options"));
-  EXPECT_THAT(of_secure("Host(`a`)", {"services.web.loadbalancer.server.scheme=https"}), HasSubstr("scheme=https"));
+  EXPECT_EQ(of_secure("Host(`a`)", {"services.web.loadbalancer.server.scheme=https"}),
+            "host=a port=8080 protocol=https ");
+  EXPECT_EQ(with_middleware("rateLimit.average=10"), "host=a.example port=8080 rate-limit=10/1s ");
+}
+
+TEST_F(TraefikRoutesTest, HeadersBecomeLabels) {
+  EXPECT_EQ(
+      of_secure("Host(`a`)", {"routers.s.middlewares=outer,inner", "middlewares.outer.headers.frameDeny=true",
+                              "middlewares.inner.headers.customFrameOptionsValue=SAMEORIGIN",
+                              "middlewares.inner.headers.stsSeconds=60", "middlewares.inner.headers.stsPreload=true",
+                              "middlewares.inner.headers.customRequestHeaders.X-A=",
+                              "middlewares.inner.headers.customResponseHeaders.X-B=C"}),
+      "host=a port=8080 request-header.x-a= response-header.strict-transport-security=max-age=60; preload "
+      "response-header.x-b=C response-header.x-frame-options=DENY ");
+  EXPECT_THAT(with_middleware("headers.accessControlAllowOriginList=*"),
+              HasSubstr("has the option accesscontrolallowo"));
+}
+
+TEST_F(TraefikRoutesTest, ARedirectOfAWholeHostBecomesARoute) {
+  const auto with = [&](const std::string& regex, const std::string& replacement) {
+    return of_secure("Host(`a.test`) || Host(`www.a.test`)",
+                     {"routers.s.middlewares=m", "middlewares.m.redirectregex.regex=" + regex,
+                      "middlewares.m.redirectregex.replacement=" + replacement});
+  };
+  const std::string both = "host=a.test port=8080 route2.host=www.a.test route2.redirect=https://a.test ";
+  EXPECT_EQ(with("^https?://www\\.(.+)", "https://${1}"), both);
+  EXPECT_EQ(with("^https:\\/\\/www.a.test\\/(.*)", "https://a.test/$1"), both);
+  EXPECT_EQ(with("^https?://(?:www\\.)?([^/]+)(.*)$", "https://${1}${2}"), both);
+  EXPECT_THAT(with("^https://(.*)/.well-known/(card|cal)dav", "https://$1/dav/"), HasSubstr("depends on the path"));
+  EXPECT_THAT(with("^https://([^/]+)/$", "https://$1/lists"), HasSubstr("does not keep the path"));
+}
+
+TEST_F(TraefikRoutesTest, TheFilesOfTraefikAreRead) {
+  proxy()["Env"] = Json::array({"OFFICE=10.0.0.0/8"});
+  const std::string rules = R"yaml(
+http:
+  routers: {admin: {rule: "Host(`b`) && PathPrefix(`/admin`)", middlewares: [office], service: web@swarm}}
+  middlewares:
+    safe: {chain: {middlewares: [small, frames]}}
+    small: {compress: {}}
+    office: {ipAllowList: {sourceRange: ['{{ env "OFFICE" }}', "::1"]}}
+    token: {headers: {customRequestHeaders: {Authorization: Bearer hunter2}}}
+tls: {options: {modern: {minVersion: VersionTLS13}, clients: {clientAuth: {caFiles: [a]}}}}
+)yaml";
+  const FileContents files{{"/etc/traefik/traefik.toml",
+                            "[entryPoints.secure]\naddress = ':443'\nhttp.middlewares = ['safe@file']\n"
+                            "[providers.swarm]\n[providers.file]\ndirectory = '/rules'\n"},
+                           {"/rules/a.yml", rules},
+                           {"/rules/b.toml", "[http.middlewares.frames.headers]\nframeDeny = true\n"}};
+  choice.traefik_files["proxy"] = traefik_files_of(from.services[0], [&](const std::string& path) {
+    FileContents below = files;
+    std::erase_if(below, [&](const auto& each) { return !each.first.starts_with(path); });
+    return Result<FileContents>{below};
+  });
+  EXPECT_EQ(of_secure("Host(`a`)", {"routers.s.middlewares=office@file", "routers.s.tls.options=modern@file"}),
+            "allow=10.0.0.0/8,::1 host=a port=8080 response-header.x-frame-options=DENY ");
+  EXPECT_THAT(of_secure("Host(`a`)", {"routers.s.tls.options=clients@file"}), HasSubstr("option tls.options"));
+  EXPECT_THAT(of_secure("Host(`a`)", {"routers.s.middlewares=token@file"}),
+              AllOf(HasSubstr("would show in a label"), Not(HasSubstr("hunter2"))));
+  EXPECT_THAT(of_secure("Host(`b`)"), HasSubstr("router admin of the files of proxy"));
 }
 
 TEST_F(TraefikRoutesTest, PasswordsBecomeASecret) {

@@ -1,11 +1,14 @@
 """A service behind Traefik moves in, and its routes answer, with their password."""
 import json
+import os
 import unittest
+from pathlib import Path
 
 from lab import Lab, wait_until
 
 # By `openssl passwd -6 -salt salt secret`.
 USER = "ana:$6$salt$egUxKNxDs8kPfh8iPMNcosMhb2eWah6d3R44JDm5Rj/j/XWR5E33QPd0YmHXoDHOIDR6kL5D3JcQcz0O8FHE00"
+START = "entryPoints: {web: {address: ':80'}}\nproviders: {swarm: {}, file: {directory: /rules}}\n"
 TRAEFIK = ("--entrypoints.web.address=:80", "--providers.swarm")
 
 
@@ -46,6 +49,31 @@ class MigrateTraefikTest(unittest.TestCase):
         new.skein(*migrate, "shop")  # its secret is there already, and its content is not in the copy of the cluster
         new.skein(*migrate, "--keep-traefik", "wiki")
         self.assertEqual(new.docker("service", "ls", "--format", "{{.Name}}").split(), ["shop", "wiki"])
+
+    def test_the_files_of_a_running_traefik_are_read(self) -> None:
+        lab = Lab()
+        self.addCleanup(lab.clean)
+        old, new = lab.daemon("old").start().swarm(), lab.daemon("new").start().swarm()
+        os.mkdir(old.home + "/rules")
+        Path(old.home, "rules/a.toml").write_text("[http.middlewares.safe.headers]\nframeDeny = true\n")
+        old.docker("config", "create", "start", "-", typed=START)
+        old.docker("tag", "skein/whoami:1", "traefik:v3")
+        old.create("proxy", "--publish", "80:80", "--config", "src=start,target=/etc/traefik/traefik.yml", "--mount",
+                   "type=bind,src=%s/rules,dst=/rules" % old.home, image="traefik:v3")
+        old.wait_running("proxy", 1)
+        old.create("shop", *["--label=traefik.http." + label for label in (
+            "services.shop.loadbalancer.server.port=80", "routers.shop.middlewares=safe@file,apex",
+            "routers.shop.rule=Host(`shop.example`) || Host(`www.shop.example`)",
+            r"middlewares.apex.redirectregex.regex=^http://www\.(.+)",
+            "middlewares.apex.redirectregex.replacement=http://${1}")])
+        new.skein("migrate", "--from", "unix://" + old.socket, "--yes", "shop")
+
+        def head(host: str) -> str:
+            return str(new.curl("-D-", "-o/dev/null", "-H", "Host: " + host, "http://127.0.0.1/?b")[1])
+
+        wait_until(lambda: " 200 " in head("shop.example"), lambda: head("shop.example"))
+        self.assertIn("x-frame-options: DENY", head("shop.example"))
+        self.assertIn("location: http://shop.example/?b", head("www.shop.example"))
 
 
 if __name__ == "__main__":

@@ -15,6 +15,7 @@
 #include "tools/skein/migrate/migration.h"
 #include "tools/skein/migrate/migration_plan.h"
 #include "tools/skein/migrate/migration_table.h"
+#include "tools/skein/migrate/task_files.h"
 #include "tools/skein/session.h"
 
 namespace skein::cli {
@@ -56,7 +57,8 @@ std::set<std::string> missing_bind_sources(const EngineListing& from) {
   return missing;
 }
 
-Result<std::vector<MigrationStep>> make_plan(Session& session, const EngineListing& from, const MigrateFlags& flags) {
+Result<std::vector<MigrationStep>> make_plan(Session& session, EngineClient& old_engine, const EngineListing& from,
+                                             const MigrateFlags& flags) {
   auto engine = session.engine();
   const auto to = list_engine(engine);
   if (!to) return to.refusal();
@@ -64,6 +66,10 @@ Result<std::vector<MigrationStep>> make_plan(Session& session, const EngineListi
     return Refusal{Errc::invalid, flags.from + " is this node itself; --from needs the socket of the old engine"};
   MigrationChoice choice = flags.choice;
   if (!session.is_remote) choice.missing_paths = missing_bind_sources(from);
+  for (const Json& service : from.services)
+    if (!choice.keeps_traefik && is_traefik(service))
+      choice.traefik_files[text_part(part(service, "Spec"), "Name")] = traefik_files_of(
+          service, [&](const std::string& path) { return read_task_files(old_engine, from, service, path); });
   if (to->is_manager) {
     const auto answer = all_of(access_of(session), control::CLUSTER);
     if (!answer) return answer.refusal();
@@ -127,7 +133,7 @@ int carry_out(Session& session, EngineClient& old, const MigrateFlags& flags, Se
 int migrate(Session& session, EngineClient& old, const MigrateFlags& flags) {
   const auto from = list_engine(old);
   if (!from) return session.fail(from.refusal());
-  auto steps = make_plan(session, *from, flags);
+  auto steps = make_plan(session, old, *from, flags);
   if (!steps) return session.refuse(steps.refusal());
   if (from->in_swarm && !from->is_manager)
     session.console.err << "The old engine is a worker. To migrate services, networks, configs and secrets, use the "
@@ -175,8 +181,9 @@ void add_flags(CLI::App& command, MigrateFlags& flags) {
   command.add_flag("--keep-traefik", flags.choice.keeps_traefik,
                    "Take over Traefik and its labels instead of making routes of them");
   command
-      .add_option("--traefik-entrypoints", flags.entry_points,
-                  "Traefik's public entry points without middlewares, if its flags do not show them: NAME=80,NAME=443")
+      .add_option(
+          "--traefik-entrypoints", flags.entry_points,
+          "Traefik's public entry points without middlewares, if its configuration cannot be read: NAME=80,NAME=443")
       ->delimiter(',')
       ->allow_extra_args(false);
   command.add_flag("--with-registry-auth", flags.registry_auth, "Send registry authentication details to the nodes");

@@ -96,6 +96,11 @@ bool is_of_service(const Json& container) {
   return !text_part(part(container, "Config", "Labels"), "com.docker.swarm.task.id").empty();
 }
 
+bool is_running_task(const Json& container, const std::string& service_id) {
+  return part(container, "State", "Running") == Json(true) &&
+         text_part(part(container, "Config", "Labels"), "com.docker.swarm.service.id") == service_id;
+}
+
 std::vector<std::string> bind_sources(const Json& container) {
   std::vector<std::string> paths;
   for (const Json& mount : part(container, "Mounts"))

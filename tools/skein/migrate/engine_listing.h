@@ -26,6 +26,7 @@ std::string node_hostname(const Json& node);
 bool is_plain_volume(const Json& volume);  // its content is a folder of the engine
 // Whether it belongs to a task of a service, which the swarm creates and removes.
 bool is_of_service(const Json& container);
+bool is_running_task(const Json& container, const std::string& service_id);
 std::vector<std::string> bind_sources(const Json& container);
 
 }  // namespace skein::cli

@@ -17,11 +17,12 @@
 namespace skein::cli {
 
 struct MigrationChoice {
-  std::set<ObjectKind> kinds;                             // empty: all
-  std::vector<std::string> names;                         // with * and ?; also takes over what these need. Empty: all
-  bool start = false;                                     // containers that are running there, and jobs
-  bool keeps_traefik = false;                             // its service and its labels stay as they are
-  TraefikEntries traefik_entries{};                       // as the user has stated them
+  std::set<ObjectKind> kinds;        // empty: all
+  std::vector<std::string> names;    // with * and ?; also takes over what these need. Empty: all
+  bool start = false;                // containers that are running there, and jobs
+  bool keeps_traefik = false;        // its service and its labels stay as they are
+  TraefikEntries traefik_entries{};  // as the user has stated them
+  TraefikFilesByService traefik_files{};
   std::set<std::string> given_secrets{};                  // the user has named a file for them
   std::set<std::string> missing_paths{};                  // sources of bind mounts that this machine lacks
   std::set<std::pair<std::string, std::string>> homes{};  // volume and service, of those that have a node here

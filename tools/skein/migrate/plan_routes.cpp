@@ -48,7 +48,8 @@ void plan_routes(const BothEngines& engines, const MigrationChoice& choice, Migr
   const std::set<std::string> here = spec_names(engines.to.secrets);
   std::set<std::string> known = choice.given_secrets;
   known.insert(here.begin(), here.end());
-  const auto converted = convert_traefik_labels(engines.from.services, choice.traefik_entries, known);
+  const auto converted =
+      convert_traefik_labels(engines.from.services, choice.traefik_entries, choice.traefik_files, known);
   if (converted.empty()) return;
   std::set<std::string> proxies;
   for (const Json& service : engines.from.services)

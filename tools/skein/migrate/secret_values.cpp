@@ -44,11 +44,6 @@ std::string path_in_tasks(const Json& service, const std::string& secret) {
   return "";
 }
 
-bool is_running_task(const Json& container, const std::string& service) {
-  return part(container, "State", "Running") == Json(true) &&
-         text_part(part(container, "Config", "Labels"), "com.docker.swarm.service.id") == service;
-}
-
 bool is_wanted(const MigrationStep& step) {
   return step.kind == ObjectKind::secret && step.state == MigrationStep::State::wanted;
 }

@@ -9,13 +9,18 @@
 #include <string_view>
 #include <utility>
 
+#include "events/base/text.h"
 #include "tools/skein/format/text_format.h"
+#include "tools/skein/migrate/traefik_headers.h"
 
 namespace skein::cli {
 namespace {
 
 constexpr int kMiddlewaresMax = 100;  // of a router, with those in chains
 constexpr std::array<std::string_view, 6> kCryptHashes{":$2y$", ":$2a$", ":$2b$", ":$5$", ":$6$", ":$1$"};
+// Without these, no client gets a page that it did not get before.
+constexpr auto kHarmlessMiddlewares = std::to_array<std::string_view>(
+    {"buffering", "circuitbreaker", "compress", "contenttype", "errors", "inflightreq", "retry"});
 
 Refusal not_kept(const std::string& why) { return {Errc::invalid, why}; }
 
@@ -36,18 +41,53 @@ bool has_crypt_hash(const std::string& line) {
   return std::ranges::any_of(kCryptHashes, [&](std::string_view begin) { return hash.starts_with(begin); });
 }
 
+// Traefik lets a burst pass in addition to the average.
+Result<void> apply_rate_limit(const TraefikOptions& options, TraefikHandling& handling) {
+  if (auto known = only_options(options, {"", "average", "burst", "period"}); !known) return known;
+  const auto average = leading_number<std::uint32_t>(option_text(options, "average"));
+  if (average == 0) return {};
+  std::string period = options.contains("period") ? option_text(options, "period") : "1";
+  if (parse_number<int>(period)) period += "s";
+  const std::uint64_t most = average + leading_number<std::uint64_t>(option_text(options, "burst"));
+  return set_once(handling, "rate-limit", fmt::format("{}/{}", most, period));
+}
+
 }  // namespace
+
+std::string of_file_provider(const std::string& names) {
+  return join_text(comma_list(names), ",",
+                   [](const std::string& name) { return name.contains('@') ? name : name + "@file"; });
+}
 
 std::string local_name(const std::string& reference) {
   const std::string name = lower(reference);
   return name.ends_with("@docker") || name.ends_with("@swarm") ? name.substr(0, name.rfind('@')) : name;
 }
 
-TraefikMiddlewares::TraefikMiddlewares(const std::vector<Json>& services, std::set<std::string> known_secrets)
+TraefikMiddlewares::TraefikMiddlewares(const std::vector<Json>& services, const TraefikFilesByService& files,
+                                       std::set<std::string> known_secrets)
     : known_secrets_{std::move(known_secrets)} {
+  const auto add = [this](const std::string& name, const TraefikOptions& options) {
+    if (TraefikOptions& known = by_name_.try_emplace(name, options).first->second; known != options) known.clear();
+  };
   for (const Json& service : services)
     for (const auto& [name, options] : options_by_name(labels_of_service(service), "traefik.http.middlewares."))
-      if (TraefikOptions& known = by_name_.try_emplace(name, options).first->second; known != options) known.clear();
+      add(name, options);
+  for (const auto& [service, own] : files) {
+    if (!own.unread.empty()) unread_ = " (" + own.unread + ")";
+    for (auto& [name, options] : options_by_name(own.dynamic, "http.middlewares.")) {
+      if (const auto chain = options.find("chain.middlewares"); chain != options.end())
+        chain->second = of_file_provider(chain->second);
+      add(name + "@file", options);
+    }
+    for (const auto& [name, options] : options_by_name(own.dynamic, "tls.options."))
+      tls_options_.try_emplace(name, true).first->second &= options_under(options, "clientauth").empty();
+  }
+}
+
+bool TraefikMiddlewares::accepts_any_client(const std::string& tls_options) const {
+  const auto found = tls_options_.find(lower(tls_options.substr(0, tls_options.find('@'))));
+  return tls_options.empty() || (found != tls_options_.end() && found->second);
 }
 
 Result<void> TraefikMiddlewares::apply(const std::string& names, bool is_plain, TraefikHandling& handling) const {
@@ -62,7 +102,7 @@ Result<void> TraefikMiddlewares::apply(const std::string& names, bool is_plain, 
     const std::string name = local_name(left.back());
     left.pop_back();
     const auto found = by_name_.find(name);
-    if (found == by_name_.end()) return not_kept("middleware " + name + " is not defined by the labels of a service");
+    if (found == by_name_.end()) return not_kept("middleware " + name + " is not defined by labels or files" + unread_);
     const auto kinds = options_by_name(found->second, "");
     if (kinds.size() != 1) return not_kept("middleware " + name + " has several definitions");
     const auto& [kind, options] = *kinds.begin();
@@ -94,7 +134,15 @@ Result<void> TraefikMiddlewares::apply_one(const std::string& name, const std::s
     handling.stripped = comma_list(option_text(options, "prefixes"));
     return only_options(options, {"prefixes", "forceslash"});
   }
-  if (kind != "compress" && kind != "retry") return not_kept("cannot be kept");
+  if (kind == "headers") return apply_headers(options, name.ends_with("@file"), handling);
+  if (kind == "ratelimit") return apply_rate_limit(options, handling);
+  if (kind == "redirectregex") {
+    handling.patterns.push_back({option_text(options, "regex"), option_text(options, "replacement")});
+    if (ignores_paths(handling.patterns.back())) return {};
+    handling.patterns.pop_back();
+    return not_kept("depends on the path");
+  }
+  if (!std::ranges::contains(kHarmlessMiddlewares, kind)) return not_kept("cannot be kept");
   handling.dropped.insert(fmt::format("middleware {} ({})", name, kind));
   return {};
 }
@@ -102,8 +150,9 @@ Result<void> TraefikMiddlewares::apply_one(const std::string& name, const std::s
 Result<void> TraefikMiddlewares::apply_passwords(const std::string& name, const TraefikOptions& options,
                                                  TraefikHandling& handling) const {
   if (auto known = only_options(options, {"users", "usersfile", "realm", "removeheader"}); !known) return known;
-  if (is_option_true(options, "removeheader")) return not_kept("has the option removeheader");
-  const std::string secret = name + "-passwords";
+  if (is_option_true(options, "removeheader")) handling.labels["request-header.authorization"] = "";
+  std::string secret = name + "-passwords";
+  std::ranges::replace(secret, '@', '-');
   if (!known_secrets_.contains(secret)) {
     const std::vector<std::string> users = comma_list(option_text(options, "users"));
     if (options.contains("usersfile") || users.empty() || !std::ranges::all_of(users, has_crypt_hash))
@@ -122,8 +171,10 @@ Result<void> apply_balancer(const TraefikOptions& options, TraefikHandling& hand
     const bool is_true = is_option_true(options, whole_key);
     if (key == "server.port") {
       handling.labels["port"] = value;
-    } else if (key == "server.scheme" && value == "h2c") {
-      handling.labels["protocol"] = "h2c";
+    } else if (key == "server.scheme" && (value == "h2c" || value == "https")) {
+      handling.labels["protocol"] = value;
+    } else if (key == "serverstransport") {
+      handling.dropped.insert("the options of the transport " + value);
     } else if (key == "sticky.cookie.name") {
       handling.labels["sticky"] = value;
     } else if (key == "sticky" || key == "sticky.cookie") {

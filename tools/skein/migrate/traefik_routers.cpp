@@ -7,6 +7,7 @@
 
 #include "events/base/text.h"
 #include "tools/skein/format/text_format.h"
+#include "tools/skein/migrate/traefik_redirects.h"
 #include "tools/skein/migrate/traefik_rule.h"
 
 namespace skein::cli {
@@ -87,7 +88,7 @@ class RouterReader {
   Result<void> read_router(const std::string& name, const TraefikOptions& router) {
     for (const auto& [key, value] : router)
       if (std::ranges::find(kRouterOptions, key) == kRouterOptions.end() && !key.starts_with("tls.domains") &&
-          !key.starts_with("observability."))
+          !key.starts_with("observability.") && (key != "tls.options" || !middlewares_.accepts_any_client(value)))
         return Refusal{Errc::invalid, "its option " + key + " cannot be kept"};
     if (!router.contains("rule")) return Refusal{Errc::invalid, "it has no rule"};
     const Result<std::vector<RuleHostPath>> host_paths = parse_traefik_rule(option_text(router, "rule"));
@@ -99,7 +100,7 @@ class RouterReader {
     for (const TraefikEntry* entry : *entries) {
       const bool is_secure = has_tls || entry->has_tls;
       if (entry->public_port != (is_secure ? 443 : 80)) continue;
-      if (!entry->tls_options.empty())
+      if (is_secure && !middlewares_.accepts_any_client(entry->tls_options))
         return Refusal{Errc::invalid, "the TLS options of its entry point cannot be kept"};
       is_public = true;
       if (auto added = add_claims(name, router, *host_paths, *entry, is_secure); !added) return added;
@@ -132,13 +133,21 @@ class RouterReader {
     RouterClaim claim;
     claim.router = name;
     claim.is_secure = is_secure;
-    claim.redirects = handling.redirects;
     claim.priority = leading_number(option_text(router, "priority"), claim.priority);
     if (claim.priority == 0) claim.priority = static_cast<std::int64_t>(option_text(router, "rule").size());
     for (const RuleHostPath& host_path : host_paths) {
       claim.host = host_path.host;
       claim.path = without_last_slash(host_path.prefix);
       claim.ends_in_segment = !claim.path.empty() && !host_path.prefix.ends_with('/');
+      const Result<std::string> target = redirect_target(handling.patterns, is_secure, claim.host);
+      if (!target) return target.refusal();
+      claim.redirects = handling.redirects || (!is_secure && *target == "https://" + claim.host);
+      if (!target->empty() && !claim.redirects) {
+        claim.fault.clear();
+        claim.labels = {{"redirect", *target}};
+        out_.claims.push_back(claim);
+        continue;
+      }
       const Result<bool> strips = handled ? strips_path(handling.stripped, claim.path) : handled.refusal();
       if (!strips && is_secure) return strips.refusal();
       claim.fault = strips || claim.redirects ? "" : strips.refusal().text;
@@ -169,6 +178,18 @@ ServiceRouters read_routers(const TraefikOptions& labels, const TraefikEntries& 
     for (const auto& [name, router] : options_by_name(labels, std::string{"traefik."} + protocol + ".routers."))
       routers.faults.insert("router " + name + ": it is for " + protocol + "; publish a port instead");
   return routers;
+}
+
+std::vector<GuardedHostPath> guarded_by_files(const TraefikOptions& dynamic, const TraefikMiddlewares& middlewares) {
+  std::vector<GuardedHostPath> guarded;
+  for (const auto& [name, router] : options_by_name(dynamic, "http.routers.")) {
+    TraefikHandling handling;
+    if (!middlewares.apply(of_file_provider(option_text(router, "middlewares")), false, handling) ||
+        handling.labels.contains("passwords") || handling.labels.contains("allow") ||
+        !middlewares.accepts_any_client(option_text(router, "tls.options")))
+      guarded.append_range(guarded_host_paths(name, option_text(router, "rule")));
+  }
+  return guarded;
 }
 
 }  // namespace skein::cli

@@ -41,4 +41,7 @@ struct ServiceRouters {
 ServiceRouters read_routers(const TraefikOptions& labels, const TraefikEntries& entries,
                             const TraefikMiddlewares& middlewares);
 
+// What the routers in Traefik's dynamic files may keep from some clients.
+std::vector<GuardedHostPath> guarded_by_files(const TraefikOptions& dynamic, const TraefikMiddlewares& middlewares);
+
 }  // namespace skein::cli

@@ -187,9 +187,10 @@ void refuse_exposing(const std::map<std::string, ServiceRouters>& routers,
 
 std::map<std::string, ConvertedRoutes> convert_traefik_labels(const std::vector<Json>& services,
                                                               const TraefikEntries& stated,
+                                                              const TraefikFilesByService& files,
                                                               const std::set<std::string>& known_secrets) {
-  const TraefikSetup setup{services, stated};
-  const TraefikMiddlewares middlewares{services, known_secrets};
+  const TraefikSetup setup{services, stated, files};
+  const TraefikMiddlewares middlewares{services, files, known_secrets};
   const std::map<std::string, std::string> foreign = foreign_routers(services);
   std::map<std::string, ServiceRouters> routers;
   for (const Json& service : services) {
@@ -208,6 +209,12 @@ std::map<std::string, ConvertedRoutes> convert_traefik_labels(const std::vector<
     for (const auto& [name, options] : options_by_name(labels, "traefik.http.services."))
       if (const auto router = foreign.find(name); router != foreign.end())
         own.faults.insert("router " + router->second + ": it leads here from the labels of another service");
+  }
+  if (routers.empty()) return {};
+  for (const auto& [service, own] : files) {
+    ServiceRouters& of_files = routers["the files of " + service];
+    of_files.faults.insert("routers of files are not converted");
+    of_files.guarded = guarded_by_files(own.dynamic, middlewares);
   }
   const ClaimTable table{routers};
   std::map<std::string, ConvertedRoutes> converted;

@@ -22,6 +22,7 @@ struct ConvertedRoutes {
 // By the name of the service; only those with routers that a Traefik serves. `known_secrets`: see TraefikMiddlewares.
 std::map<std::string, ConvertedRoutes> convert_traefik_labels(const std::vector<Json>& services,
                                                               const TraefikEntries& stated,
+                                                              const TraefikFilesByService& files,
                                                               const std::set<std::string>& known_secrets);
 
 }  // namespace skein::cli

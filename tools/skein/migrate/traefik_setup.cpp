@@ -27,30 +27,6 @@ std::vector<std::string> command_line_of(const Json& service) {
 
 std::string last_of_path(const std::string& path) { return path.substr(path.rfind('/') + 1); }
 
-// Traefik takes its configuration from one source: a file, else its flags, else its variables.
-TraefikOptions static_options_of(const Json& service) {
-  TraefikOptions options;
-  const std::vector<std::string> words = command_line_of(service);
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    if (!words[i].starts_with("--")) continue;
-    const std::size_t equals = words[i].find('=');
-    const bool next_is_value = i + 1 < words.size() && !words[i + 1].starts_with('-');
-    options[lower(words[i].substr(0, equals)).substr(2)] = equals != std::string::npos ? words[i].substr(equals + 1)
-                                                           : next_is_value             ? words[i + 1]
-                                                                                       : "true";
-  }
-  if (!options.empty()) return options;
-  constexpr std::string_view kVariable = "TRAEFIK_";
-  for (const std::string& variable : texts_in(part(container_of(service), "Env"))) {
-    const std::size_t equals = variable.find('=');
-    if (!variable.starts_with(kVariable) || equals == std::string::npos) continue;
-    std::string key = lower(variable.substr(kVariable.size(), equals - kVariable.size()));
-    std::ranges::replace(key, '_', '.');
-    options[key] = variable.substr(equals + 1);
-  }
-  return options;
-}
-
 bool mounts_configuration(const Json& service) {
   const auto is_one = [](const std::string& path) {
     const std::string name = last_of_path(path);
@@ -129,6 +105,30 @@ TraefikOptions labels_of_service(const Json& service) {
   return labels;
 }
 
+// Traefik takes its configuration from one source: a file, else its flags, else its variables.
+TraefikOptions static_options_of(const Json& service) {
+  TraefikOptions options;
+  const std::vector<std::string> words = command_line_of(service);
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    if (!words[i].starts_with("--")) continue;
+    const std::size_t equals = words[i].find('=');
+    const bool next_is_value = i + 1 < words.size() && !words[i + 1].starts_with('-');
+    options[lower(words[i].substr(0, equals)).substr(2)] = equals != std::string::npos ? words[i].substr(equals + 1)
+                                                           : next_is_value             ? words[i + 1]
+                                                                                       : "true";
+  }
+  if (!options.empty()) return options;
+  constexpr std::string_view kVariable = "TRAEFIK_";
+  for (const std::string& variable : texts_in(part(container_of(service), "Env"))) {
+    const std::size_t equals = variable.find('=');
+    if (!variable.starts_with(kVariable) || equals == std::string::npos) continue;
+    std::string key = lower(variable.substr(kVariable.size(), equals - kVariable.size()));
+    std::ranges::replace(key, '_', '.');
+    options[key] = variable.substr(equals + 1);
+  }
+  return options;
+}
+
 bool is_traefik(const Json& service) {
   const std::string image = text_part(container_of(service), "Image");
   const std::string name = last_of_path(image.substr(0, image.find('@')));
@@ -148,14 +148,22 @@ Result<TraefikEntries> parse_entry_points(const std::vector<std::string>& typed)
   return entries;
 }
 
-TraefikSetup::TraefikSetup(const std::vector<Json>& services, TraefikEntries stated) : stated_{std::move(stated)} {
+TraefikSetup::TraefikSetup(const std::vector<Json>& services, TraefikEntries stated, const TraefikFilesByService& files)
+    : stated_{std::move(stated)} {
   for (const Json& service : services) {
     if (!is_traefik(service)) continue;
-    const TraefikOptions flags = static_options_of(service);
-    if (mounts_configuration(service) || flags.contains("configfile") || options_under(flags, "entrypoints.").empty())
-      has_unread_ = true;
-    else
-      instances_.push_back(instance_of(service, flags));
+    const auto found = files.find(text_part(part(service, "Spec"), "Name"));
+    const TraefikFiles own = found == files.end() ? TraefikFiles{} : found->second;
+    const TraefikOptions options = own.of_start.empty() ? static_options_of(service) : own.of_start;
+    const bool may_have_file = !own.is_start_known && (mounts_configuration(service) || options.contains("configfile"));
+    if (may_have_file || options_under(options, "entrypoints.").empty()) {
+      unread_ = own.unread;
+      continue;
+    }
+    Instance& instance = instances_.emplace_back(instance_of(service, options));
+    for (auto& [name, entry] : instance.entries)
+      if (entry.tls_options.empty() && !options_under(own.dynamic, "tls.options.default.").empty())
+        entry.tls_options = "default@file";
   }
 }
 
@@ -191,11 +199,12 @@ Result<std::optional<TraefikEntries>> TraefikSetup::entries_for(const TraefikOpt
     if (found) return Refusal{Errc::invalid, "several Traefik services serve it"};
     found = instance.entries;
   }
-  if (found || (!instances_.empty() && !has_unread_)) return found;
+  if (found || (!instances_.empty() && !unread_)) return found;
   if (stated_.empty())
-    return Refusal{Errc::invalid,
-                   "Traefik's entry points are not in the flags of a service; name those that are public and have no "
-                   "middlewares, as in --traefik-entrypoints web=80,websecure=443"};
+    return Refusal{
+        Errc::invalid,
+        "Traefik's entry points are not known" + (unread_.value_or("").empty() ? "" : " (" + *unread_ + ")") +
+            "; name those that are public and have no middlewares, as in --traefik-entrypoints web=80,websecure=443"};
   if (!is_marked) return Refusal{Errc::invalid, "it lacks traefik.enable=true, so Traefik may not serve it"};
   return std::optional{stated_};
 }

@@ -1,5 +1,4 @@
-// What the flags and variables of a swarm's Traefik services say: their entry points, and which services they serve.
-// A configuration file is not read. Pure.
+// What the configuration of a swarm's Traefik services says: their entry points, and which services they serve. Pure.
 #pragma once
 #include <map>
 #include <optional>
@@ -34,7 +33,15 @@ struct TraefikEntry {
 };
 using TraefikEntries = std::map<std::string, TraefikEntry>;
 
+struct TraefikFiles {
+  TraefikOptions of_start, dynamic;
+  bool is_start_known = false;  // whether it has a file for `of_start`
+  std::string unread;           // why some may be missing
+};
+using TraefikFilesByService = std::map<std::string, TraefikFiles>;
+
 bool is_traefik(const Json& service);
+TraefikOptions static_options_of(const Json& service);  // its flags, else its variables
 
 // `typed`: "NAME=80" or "NAME=443" each.
 Result<TraefikEntries> parse_entry_points(const std::vector<std::string>& typed);
@@ -42,7 +49,7 @@ Result<TraefikEntries> parse_entry_points(const std::vector<std::string>& typed)
 class TraefikSetup {
  public:
   // `stated`: by the user. They give the ports, and are all that is known without Traefik's flags.
-  TraefikSetup(const std::vector<Json>& services, TraefikEntries stated);
+  TraefikSetup(const std::vector<Json>& services, TraefikEntries stated, const TraefikFilesByService& files);
 
   // The entry points for a service with these labels; nullopt: no Traefik serves it. Refused: that is not known.
   Result<std::optional<TraefikEntries>> entries_for(const TraefikOptions& labels) const;
@@ -57,7 +64,7 @@ class TraefikSetup {
 
   const TraefikEntries stated_;
   std::vector<Instance> instances_;
-  bool has_unread_ = false;  // a Traefik with a configuration file
+  std::optional<std::string> unread_;  // a Traefik whose entry points are not known, and why
 };
 
 }  // namespace skein::cli
