@@ -2,6 +2,7 @@
 
 NAME.yml, merged with NAME.2.yml where there is one, gives NAME.out: the answer of docker 28.2, or why it refuses.
 tools_skein_test compares values with it. Here, the client of this machine is asked, too, where it has the command.
+Files named compose_only_* are refused by the client, and taken by Compose and Skein.
 SKEIN_REWRITE=1 notes its answers anew.
 """
 import glob
@@ -58,8 +59,9 @@ class ComposeTest(unittest.TestCase):
             with self.subTest(file=name):
                 ours = config(binary("skein"), files)
                 refused = ours.startswith("refused: ")
-                self.assertEqual(refused, stored.startswith("refused: "), ours)
-                if compared:
+                is_docker_file = not name.startswith("compose_only_")
+                self.assertEqual(refused, is_docker_file and stored.startswith("refused: "), ours)
+                if compared and is_docker_file:
                     docker = config("docker", files)
                     self.assertEqual(docker.startswith("refused: "), refused, docker)
                     if not refused:

@@ -14,6 +14,7 @@
 #include "runtime/images/reference.h"
 #include "tools/skein/build/build_client.h"
 #include "tools/skein/client/image_pull.h"
+#include "tools/skein/compose/compose_objects.h"
 
 namespace skein::cli {
 namespace {
@@ -45,9 +46,9 @@ Result<void> add_compose_secrets(const YamlValue& entries, const YamlValue& docu
   const YamlValue secrets = document.value("secrets", YamlValue::object());
   for (const YamlValue& entry : entries) {
     const std::string name = secret_name_in(entry);
-    const std::string file = secrets.contains(name) ? text_in(secrets[name], "file") : "";
-    if (file.empty()) return invalid("the secret \"" + name + "\" must be among the top-level secrets, with a file");
-    auto bytes = read_bytes(file);
+    if (!secrets.contains(name) || secrets[name].contains("external") || secrets[name].contains("driver"))
+      return invalid("the secret \"" + name + "\" must be among the top-level secrets, with a file or a variable");
+    auto bytes = content_of_file(secrets[name]);
     if (!bytes) return bytes.refusal();
     into.secrets[text_in(entry, "target").empty() ? name : text_in(entry, "target")] = *std::move(bytes);
   }

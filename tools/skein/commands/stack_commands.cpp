@@ -35,9 +35,13 @@
 namespace skein::cli {
 namespace {
 
-struct DeployFlags {
-  std::vector<std::string> files;
-  std::string name, resolve_image = "always";
+struct ComposeFlags {
+  std::vector<std::string> files, env_files, profiles;
+  std::string name;
+};
+
+struct DeployFlags : ComposeFlags {
+  std::string resolve_image = "always";
   bool prune = false, registry_auth = false, quiet = false, detach = false;
   bool plan = false, show_values = false, build = false;
   std::string format;
@@ -111,23 +115,26 @@ int deploy(Session& session, const DeployFlags& flags, StackParts parts, const S
   return flags.detach ? kDone : converge(session, deployment.changed(), flags.quiet);
 }
 
-Result<ComposeFile> load(Session& session, const std::vector<std::string>& files, bool interpolate = true) {
-  auto file = load_compose({files, session.console.in, environment_of(session.console), interpolate});
+Result<ComposeFile> load(Session& session, const ComposeFlags& flags, bool interpolate = true) {
+  auto file = load_compose({flags.files, session.console.in, environment_of(session.console), interpolate,
+                            flags.env_files, flags.profiles, flags.name});
   if (file)
     for (const std::string& warning : file->warnings) session.console.err << "WARNING: " << warning << '\n';
   return file;
 }
 
 int deploy(Session& session, DeployFlags flags) {
-  if (const auto valid = check_stack_name(flags.name); !valid) return session.complain(valid.refusal().text);
   if (flags.resolve_image != "always" && flags.resolve_image != "changed" && flags.resolve_image != "never")
     return session.complain("Invalid option " + flags.resolve_image + " for flag --resolve-image");
   if (!flags.plan && (flags.show_values || !flags.format.empty()))
     return session.misuse("--format and --show-values need --plan");
   if (const auto format = parse_format(flags.format); !format) return session.misuse(format.refusal().text);
   if (flags.plan && flags.build) return session.misuse("--plan changes nothing, so it cannot be used with --build");
-  auto file = load(session, flags.files);
+  auto file = load(session, flags);
   if (!file) return session.complain(file.refusal().text);
+  flags.name = file->name;
+  if (flags.name.empty()) return session.misuse("name the stack, or put \"name: STACK\" into the file");
+  if (const auto valid = check_stack_name(flags.name); !valid) return session.complain(valid.refusal().text);
   if (flags.build) {
     std::erase(file->unsupported, "build");
     auto built = build_stack_images(session, {flags.name, flags.files.front(), flags.quiet}, file->document);
@@ -143,18 +150,26 @@ int deploy(Session& session, DeployFlags flags) {
   auto parts = stack_parts({flags.name, file->document});
   if (!parts) return session.complain(parts.refusal().text);
   parts->prune = flags.prune;
+  parts->inactive = file->inactive;
   if (!flags.unchanged_since) return deploy(session, flags, *std::move(parts), nullptr);
   const auto checked = check_unchanged(session, *parts, *flags.unchanged_since);
   if (!checked) return refuse_stack(session, checked.refusal());
   return deploy(session, flags, *std::move(parts), &*checked);
 }
 
+void add_compose_flags(CLI::App& command, ComposeFlags& flags) {
+  const auto add = [&command](const char* name, std::vector<std::string>& values, const char* help) {
+    command.add_option(name, values, help)->allow_extra_args(false)->check(check_not_empty);
+  };
+  add("-c,--compose-file", flags.files, "Path to a Compose file, or \"-\" to read from stdin");
+  add("--env-file", flags.env_files, "File of variables, in place of .env beside the Compose file");
+  add("--profile", flags.profiles, "Include the services of this profile");
+}
+
 void add_deploy(CLI::App& stack, Session& session) {
   CLI::App* command = stack.add_subcommand("deploy", "Deploy a new stack or update an existing stack")->alias("up");
   const auto flags = std::make_shared<DeployFlags>();
-  command->add_option("-c,--compose-file", flags->files, "Path to a Compose file, or \"-\" to read from stdin")
-      ->allow_extra_args(false)
-      ->check(check_not_empty);
+  add_compose_flags(*command, *flags);
   command->add_flag("--build", flags->build, "Build the images of services with the key \"build\" first");
   command->add_flag("--prune", flags->prune, "Prune services that are no longer referenced");
   command->add_flag("--with-registry-auth", flags->registry_auth,
@@ -168,8 +183,13 @@ void add_deploy(CLI::App& stack, Session& session) {
   command->add_flag("--show-values", flags->show_values, kShowValuesHelp);
   add_text_option(*command, "--if-unchanged-since", flags->unchanged_since,
                   "Refuse if an object of the stack was changed after this log index, such as that of a plan");
-  command->add_option("stack", flags->name)->required();
-  command->callback([=, &session] { session.action = [=, &session] { return deploy(session, *flags); }; });
+  const CLI::Option* name = command->add_option("stack", flags->name, "Default: the key \"name\" of the file");
+  command->callback([=, &session] {
+    session.action = [=, &session] {
+      const Result<void> valid = name->empty() ? Result<void>{} : check_stack_name(flags->name);
+      return valid ? deploy(session, *flags) : session.complain(valid.refusal().text);
+    };
+  });
 }
 
 // Removes a stack's objects kind by kind; one that fails does not keep the others.
@@ -239,18 +259,16 @@ void add_remove_stack(CLI::App& stack, Session& session) {
 
 void add_config(CLI::App& stack, Session& session) {
   CLI::App* command = stack.add_subcommand("config", "Outputs the final config file, after merges and interpolations");
-  const auto files = std::make_shared<std::vector<std::string>>();
+  const auto flags = std::make_shared<ComposeFlags>();
   const auto as_written = std::make_shared<bool>(false);
-  command->add_option("-c,--compose-file", *files, "Path to a Compose file, or \"-\" to read from stdin")
-      ->allow_extra_args(false)
-      ->check(check_not_empty);
+  add_compose_flags(*command, *flags);
   command->add_flag("--skip-interpolation", *as_written, "Skip interpolation and output only merged config");
   command->callback([=, &session] {
     session.action = [=, &session] {
-      auto file = load(session, *files, !*as_written);
+      auto file = load(session, *flags, !*as_written);
       if (!file) return session.complain(file.refusal().text);
       if (!*as_written) escape_variables(file->document);  // so that `stack deploy` reads the same from it
-      session.console.out.as_it_is(to_yaml(file->document));
+      session.console.out.as_it_is(to_yaml(printable(std::move(file->document))));
       return kDone;
     };
   });

@@ -1,5 +1,6 @@
-// The fields of a compose file and their kinds, in one table for reading them (compose_normal.h) and for merging files
-// (compose_merge.h). Source: docker/cli cli/compose/types/types.go.
+// The fields of a compose file and their kinds, in one table for checking them (compose_types.h), reading them
+// (compose_normal.h) and merging files (compose_merge.h). Sources: docker/cli cli/compose/types/types.go; the Compose
+// Specification.
 #pragma once
 #include <span>
 
@@ -29,6 +30,10 @@ enum class FieldKind : unsigned char {
   files,           // secrets and configs: merged by source
   networks,
   ulimits,
+  bytes,         // a size, as a number
+  env_files,     // a list of paths, or of objects with one
+  dependencies,  // a list of services, or a map with their conditions
+  any,           // it has no effect on a service, or is checked where it is used
 };
 
 struct Field {
@@ -38,9 +43,12 @@ struct Field {
 };
 
 std::span<const Field> service_fields();
-std::span<const Field> mount_fields();  // of a service's volume in the long form
-std::span<const Field> network_fields();
-std::span<const Field> volume_fields();
-std::span<const Field> file_fields();
+std::span<const Field> long_form_fields(FieldKind kind);  // of an entry of a field of this kind; may be empty
+
+struct ComposeSection {
+  const char* name;  // "services"
+  std::span<const Field> fields;
+};
+std::span<const ComposeSection> compose_sections();
 
 }  // namespace skein::cli

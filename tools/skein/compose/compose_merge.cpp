@@ -63,6 +63,9 @@ void merge_field(const Field& field, const YamlValue& from, YamlValue& into) {
   switch (field.kind) {
     case texts:
     case hosts:
+    case env_files:
+    case dependencies:
+    case any:
       for (const YamlValue& each : from)  // the schema forbids duplicates
         if (std::find(into.begin(), into.end(), each) == into.end()) into.push_back(each);
       return;

@@ -44,7 +44,7 @@ YamlValue hosts_of(const YamlValue& from) {
   };
   if (from.is_object())
     for (const auto& [name, address] : from.items())
-      if (!address.is_null()) add(name, text_of(address));
+      for (const YamlValue& each : address) add(name, text_of(each));  // one, or a list
   if (from.is_array())
     for (const YamlValue& each : from) {
       const std::string pair = text_of(each);
@@ -63,7 +63,7 @@ YamlValue texts_of(const YamlValue& from) {
 }
 
 Result<YamlValue> normal_words(const YamlValue& from) {
-  if (from.is_array()) return texts_of(from);
+  if (!from.is_string()) return from.is_null() ? from : texts_of(from);
   const auto words = split_words(text_of(from));
   if (!words) return words.refusal();
   return YamlValue(*words);
@@ -93,6 +93,13 @@ YamlValue networks_of(const YamlValue& from) {
   return out;
 }
 
+YamlValue conditions_of(const YamlValue& from) {
+  if (from.is_object()) return from;
+  YamlValue out = YamlValue::object();
+  for (const YamlValue& each : from) out[text_of(each)]["condition"] = "service_started";
+  return out;
+}
+
 YamlValue external_of(const YamlValue& from) {
   return from.is_object() ? YamlValue{{"external", true}, {"name", without_null(from.value("name", YamlValue("")))}}
                           : YamlValue{{"external", from}};
@@ -110,6 +117,7 @@ bool says_nothing(const Field& field, const YamlValue& value) {
     case flag:
       return value == false;
     case number:
+    case bytes:
       return value == 0;
     case text:
     case size:
@@ -132,7 +140,7 @@ Result<YamlValue> Normaliser::read(std::span<const Field> fields, const YamlValu
     }
     auto normal = read_field(*field, each, path + "." + name);
     if (!normal) return normal;
-    if (!says_nothing(*field, *normal)) out[name] = *std::move(normal);
+    if (!is_dockers_ || !says_nothing(*field, *normal)) out[name] = *std::move(normal);
   }
   return out;
 }
@@ -154,6 +162,10 @@ Result<YamlValue> Normaliser::read_field(const Field& field, const YamlValue& fr
       return named(normal_size(from));
     case texts:
       return texts_of(from);
+    case env_files:
+      return from.is_array() ? from : texts_of(from);
+    case dependencies:
+      return is_dockers_ ? texts_of(from) : conditions_of(from);
     case check:
       return check_of(from);
     case pairs:
@@ -165,7 +177,7 @@ Result<YamlValue> Normaliser::read_field(const Field& field, const YamlValue& fr
     case external:
       return external_of(from);
     case networks:
-      return networks_of(from);
+      return is_dockers_ ? networks_of(from) : read_networks(networks_of(from), path);
     case object:
     case given_object:
       return read(field.fields, from.is_string() ? YamlValue{{"context", from}} : from, path);  // build: .
@@ -188,39 +200,64 @@ Result<YamlValue> Normaliser::read_list(const Field& field, const YamlValue& fro
     if (from[i].is_string())
       each = field.kind == volumes ? parse_short_volume(from[i]) : YamlValue{{"source", from[i]}};
     if (!each) return invalid(place + ": " + each.refusal().text);
-    each = read(field.kind == volumes ? mount_fields() : field.fields, *each, place);
+    each = read(field.kind == volumes ? long_form_fields(volumes) : field.fields, *each, place);
     if (!each) return each;
     out.push_back(*std::move(each));
   }
   return out;
 }
 
+Result<YamlValue> Normaliser::read_networks(YamlValue attachments, const std::string& path) {
+  for (YamlValue& each : attachments) {
+    auto normal = each.is_null() ? each : read(long_form_fields(networks), each, path);
+    if (!normal) return normal;
+    each = *std::move(normal);
+  }
+  return attachments;
+}
+
 Result<YamlValue> Normaliser::read_ports(const YamlValue& from, const std::string& path) {
   YamlValue out = YamlValue::array();
   for (const YamlValue& each : from) {
-    if (each.is_object()) {
+    Result<void> added;
+    if (!each.is_object()) {
+      added = add_ports(text_of(each), YamlValue::object(), path, out);
+    } else if (is_dockers_) {
       out.push_back(each);
-      continue;
+    } else {
+      const std::string address = each.value("host_ip", ""), published = each.value("published", "");
+      added = add_ports(
+          fmt::format("{}:{}:{}/{}", address.contains(':') ? "[" + address + "]" : address,
+                      published == "0" ? "" : published, text_of(each["target"]), each.value("protocol", "tcp")),
+          each, path, out);
     }
-    auto specs = parse_port_spec(text_of(each));
-    if (!specs) return invalid(path + ": " + specs.refusal().text);
-    if (const std::string& address = specs->front().address;
-        !address.empty() && address != "0.0.0.0" && address != "::")
-      warnings_.push_back(
-          fmt::format("{}: the address of {} is ignored: a service's port is open on every address of "
-                      "every node",
-                      path, text_of(each)));
-    // The docker client sorts ports by the text of the target port.
-    std::ranges::sort(*specs, {}, [](const PortSpec& spec) { return std::to_string(spec.target); });
-    for (const PortConfig& port : published_ports(*specs)) {
-      YamlValue entry{{"mode", "ingress"},
-                      {"target", port.target_port()},
-                      {"protocol", lower(PortConfig::Protocol_Name(port.protocol()))}};
-      if (port.published_port() != 0) entry["published"] = port.published_port();
-      out.push_back(std::move(entry));
-    }
+    if (!added) return added.refusal();
   }
   return out;
+}
+
+// `others`: the long form, for its further keys.
+Result<void> Normaliser::add_ports(const std::string& typed, const YamlValue& others, const std::string& path,
+                                   YamlValue& out) {
+  auto specs = parse_port_spec(typed);
+  if (!specs) return invalid(path + ": " + specs.refusal().text);
+  const std::string address = specs->front().address;
+  const bool has_address = !address.empty() && address != "0.0.0.0" && address != "::";
+  if (has_address && is_dockers_)
+    warnings_.push_back(fmt::format(
+        "{}: the address of {} is ignored: a service's port is open on every address of every node", path, typed));
+  // The docker client sorts ports by the text of the target port.
+  std::ranges::sort(*specs, {}, [](const PortSpec& spec) { return std::to_string(spec.target); });
+  for (const PortConfig& port : published_ports(*specs)) {
+    YamlValue& entry = out.emplace_back(others);
+    for (const char* key : {"host_ip", "published"}) entry.erase(key);
+    entry.emplace("mode", "ingress");
+    entry["target"] = port.target_port();
+    entry["protocol"] = lower(PortConfig::Protocol_Name(port.protocol()));
+    if (port.published_port() != 0) entry["published"] = port.published_port();
+    if (has_address && !is_dockers_) entry["host_ip"] = address;
+  }
+  return {};
 }
 
 Result<YamlValue> parse_short_volume(const std::string& text) {

@@ -10,7 +10,9 @@
 #include <set>
 #include <utility>
 
+#include "events/base/sizes.h"
 #include "runtime/api/json/service_spec_json.h"
+#include "tools/skein/compose/compose_support.h"
 #include "tools/skein/format/text_format.h"
 
 namespace skein::cli {
@@ -72,6 +74,7 @@ class Builder {
   Result<YamlValue> build() {
     if (text_at(service_, "image").empty())
       return Refusal{Errc::invalid, "invalid image reference for service " + name_ + ": no image specified"};
+    if (const Result<void> runs = check_runs_on_cluster(service_); !runs) refuse(runs.refusal().text);
     YamlValue task = map_of({{"ContainerSpec", container()},
                              {"Resources", resources()},
                              {"Placement", placement()},
@@ -132,6 +135,10 @@ class Builder {
       const std::string host = text_of(each);
       out["Hosts"].push_back(host.substr(host.find(':') + 1) + " " + host.substr(0, host.find(':')));
     }
+    copy(service_, "group_add", out, "Groups");
+    for (const YamlValue& option : at(service_, "security_opt"))
+      if (const YamlValue part = security_option_as_privileges(text_of(option)); !part.is_null())
+        out["Privileges"].update(part);
     put_dns(out);
     put_health(out);
     put_capabilities(out);
@@ -143,10 +150,9 @@ class Builder {
   }
 
   void put_dns(YamlValue& out) const {
-    if (at(service_, "dns").is_null() && at(service_, "dns_search").is_null()) return;
-    out["DNSConfig"] = YamlValue::object();
-    copy(service_, "dns", out["DNSConfig"], "Nameservers");
-    copy(service_, "dns_search", out["DNSConfig"], "Search");
+    for (const auto& [key, name] :
+         {std::pair{"dns", "Nameservers"}, std::pair{"dns_search", "Search"}, std::pair{"dns_opt", "Options"}})
+      if (!at(service_, key).empty()) out["DNSConfig"][name] = service_[key];
   }
 
   void put_health(YamlValue& out) {
@@ -197,6 +203,16 @@ class Builder {
   YamlValue mounts() {
     YamlValue out = YamlValue::array();
     for (const YamlValue& each : at(service_, "volumes")) out.push_back(mount(each));
+    const auto add_tmpfs = [&](const std::string& entry) {
+      const YamlValue volume = tmpfs_as_volume(entry);
+      const auto has_target = [&](const YamlValue& other) { return at(other, "Target") == volume["target"]; };
+      if (!volume.is_null() && std::ranges::none_of(out, has_target)) out.push_back(mount(volume));
+    };
+    for (const YamlValue& each : at(service_, "tmpfs")) add_tmpfs(text_of(each));
+    const std::string shared = text_at(service_, "shm_size");
+    const Result<std::int64_t> bytes = parse_size(shared.empty() ? "0" : shared);
+    if (!bytes) refuse("shm_size: " + bytes.refusal().text);
+    if (bytes && *bytes > 0) add_tmpfs(fmt::format("/dev/shm:mode=1777,size={}", *bytes));
     return out;
   }
 
@@ -214,11 +230,15 @@ class Builder {
       if (!source.empty()) put_named_volume(volume, out);
     } else if (type == "tmpfs") {
       if (!source.empty()) refuse("invalid tmpfs source, source must be empty");
-      if (volume.contains("tmpfs")) out["TmpfsOptions"] = map_of({{"SizeBytes", at(volume["tmpfs"], "size")}});
+      if (const YamlValue& tmpfs = at(volume, "tmpfs"); !tmpfs.is_null())
+        out["TmpfsOptions"] = map_of({{"SizeBytes", at(tmpfs, "size")}, {"Mode", at(tmpfs, "mode")}});
     } else if (source.empty()) {
       refuse("invalid " + type + " source, source cannot be empty");
     } else if (volume.contains("bind")) {
-      out["BindOptions"] = map_of({{"Propagation", text_at(volume["bind"], "propagation")}});
+      const YamlValue& bind = volume["bind"];
+      out["BindOptions"] = map_of({{"Propagation", text_at(bind, "propagation")},
+                                   {"CreateMountpoint", at(bind, "create_host_path")},
+                                   {"NonRecursive", text_at(bind, "recursive") == "disabled"}});
     }
     return out;
   }
@@ -234,6 +254,7 @@ class Builder {
     copy(at(volume, "volume"), "subpath", options, "Subpath");
     if (described.contains("external")) return;
     options["Labels"] = labels_with_stack(at(described, "labels"));
+    options["Labels"].update(mapping_in(at(volume, "volume"), "labels"));
     if (!described.contains("driver") && !described.contains("driver_opts")) return;
     options["DriverConfig"] = map_of({{"Name", text_at(described, "driver")}});
     copy(described, "driver_opts", options["DriverConfig"], "Options");
@@ -252,7 +273,8 @@ class Builder {
       YamlValue attached = map_of({{"Target", target}});
       copy(options, "aliases", attached, "Aliases");
       copy(options, "driver_opts", attached, "DriverOpts");
-      if (target != "host" && target != "bridge" && target != "none") attached["Aliases"].push_back(name_);
+      if (target != "host" && target != "bridge" && target != "none" && at(options, "use_service_name_alias") != false)
+        attached["Aliases"].push_back(name_);
       out.push_back(std::move(attached));
     }
     std::ranges::stable_sort(list_of(out), {}, [](const YamlValue& each) { return each["Target"]; });
@@ -275,7 +297,7 @@ class Builder {
 
   YamlValue mode() {
     const std::string mode = text_at(deploy_, "mode");
-    const YamlValue& replicas = at(deploy_, "replicas");
+    const YamlValue& replicas = deploy_.contains("replicas") ? deploy_["replicas"] : at(service_, "scale");
     const bool global = mode == "global" || mode == "global-job";
     if (global && !replicas.is_null()) refuse("replicas can only be used with replicated or replicated-job mode");
     if (global) return map_of({{mode == "global" ? "Global" : "GlobalJob", YamlValue::object()}});
@@ -300,7 +322,11 @@ class Builder {
 
   YamlValue resources() {
     YamlValue out = YamlValue::object();
-    const YamlValue& wanted = at(deploy_, "resources");
+    YamlValue wanted = at(deploy_, "resources");
+    for (const auto& [key, group, name] :
+         {std::array{"cpus", "limits", "cpus"}, std::array{"mem_limit", "limits", "memory"},
+          std::array{"pids_limit", "limits", "pids"}, std::array{"mem_reservation", "reservations", "memory"}})
+      if (service_.contains(key) && service_[key] != -1) wanted[group].emplace(name, service_[key]);
     if (const YamlValue& limits = at(wanted, "limits"); !limits.is_null()) out["Limits"] = resources(limits);
     if (const YamlValue& reserved = at(wanted, "reservations"); !reserved.is_null())
       out["Reservations"] = resources(reserved);

@@ -12,6 +12,8 @@
 namespace skein::cli {
 namespace {
 
+constexpr int kDefaultsDepthMax = 100;
+
 bool begins_name(char c) { return std::isalpha(static_cast<unsigned char>(c)) != 0 || c == '_'; }
 bool in_name(char c) { return begins_name(c) || std::isdigit(static_cast<unsigned char>(c)) != 0; }
 
@@ -23,9 +25,9 @@ std::size_t end_of_name(std::string_view text, std::size_t at) {
 }
 
 // Whether ":-default", "-default", ":?error" or "?error" begins at `at`.
-bool has_operator(std::string_view text, std::size_t at) {
+bool has_operator(std::string_view text, std::size_t at, bool may_be_plus = false) {
   if (at < text.size() && text[at] == ':') ++at;
-  return at < text.size() && (text[at] == '-' || text[at] == '?');
+  return at < text.size() && (text[at] == '-' || text[at] == '?' || (may_be_plus && text[at] == '+'));
 }
 
 // The position of the brace that closes the one before `at`. If braces are not balanced, it is the first closing one.
@@ -40,15 +42,18 @@ std::size_t closing_brace(std::string_view text, std::size_t at) {
 
 class Substitution {
  public:
-  // `is_default`: the text is the default of a variable, in which a "$" can be an ordinary character.
-  Substitution(const std::string& text, const Environment& environment, bool is_default)
-      : text_{text}, environment_{environment}, is_default_{is_default} {}
+  // `depth`: of how many variables the text is the default.
+  Substitution(const std::string& text, const Environment& environment, ComposeSyntax syntax, int depth)
+      : text_{text}, environment_{environment}, syntax_{syntax}, depth_{depth} {}
 
   Result<std::string> run() {
+    if (depth_ > kDefaultsDepthMax) return invalid("defaults are nested more than 100 deep");
     for (std::size_t dollar = 0; (dollar = text_.find('$', at_)) != std::string::npos;) {
       out_.append(text_, at_, dollar - at_);
       at_ = dollar + 1;
-      if (is_default_ && !is_variable_in_default()) {
+      if (!is_dockers() && end_of_name(text_, at_) == at_ && text_[at_] != '{' && text_[at_] != '$') {
+        out_ += '$';
+      } else if (is_dockers() && depth_ > 0 && !is_variable_in_default()) {
         const std::size_t length = text_.compare(at_, 1, "$") == 0 ? 2 : 1;
         out_.append(length, '$');
         at_ = dollar + length;
@@ -60,6 +65,7 @@ class Substitution {
   }
 
  private:
+  bool is_dockers() const { return syntax_ == ComposeSyntax::docker; }
   Refusal no_variable() const { return invalid(in_quotes(text_)); }
 
   // After a "$" in a default: a complete ${NAME...}, or the name of a variable that is set.
@@ -82,7 +88,7 @@ class Substitution {
     if (end == at_) return no_variable();
     const std::string name = text_.substr(at_, end - at_);
     std::size_t close = braced ? closing_brace(text_, end) : std::min(text_.find('}', end), text_.size());
-    const bool with_operator = (braced || !is_default_) && has_operator(text_, end);
+    const bool with_operator = (braced || (is_dockers() && depth_ == 0)) && has_operator(text_, end, !is_dockers());
     if (!with_operator && !braced) close = end;
     if (braced && (close == text_.size() || (!with_operator && close != end))) return no_variable();
     at_ = close + (braced ? 1 : 0);
@@ -94,12 +100,13 @@ class Substitution {
     const auto value = environment_(name);
     const bool may_be_empty = !rest.starts_with(':');
     if (!may_be_empty) rest.erase(0, 1);
-    if (rest.empty() || (value && (may_be_empty || !value->empty()))) return out_ += value.value_or(""), Result<void>{};
+    const bool is_set = value && (may_be_empty || !value->empty());
+    if (rest.empty() || is_set != rest.starts_with('+')) return out_ += value.value_or(""), Result<void>{};
     if (rest.front() == '?')
       return invalid(in_quotes("required variable " + name + " is missing a value: " + rest.substr(1)));
     if (!braced) return out_ += rest.substr(1), Result<void>{};
     const std::string operand = rest.substr(1);
-    const auto other = Substitution(operand, environment_, true).run();
+    const auto other = Substitution(operand, environment_, syntax_, depth_ + 1).run();
     if (!other) return other.refusal();
     out_ += *other;
     return {};
@@ -107,7 +114,8 @@ class Substitution {
 
   const std::string& text_;
   const Environment& environment_;
-  const bool is_default_;
+  const ComposeSyntax syntax_;
+  const int depth_;
   std::size_t at_ = 0;
   std::string out_;
 };
@@ -164,29 +172,18 @@ bool matches(std::string_view pattern, const Path& path) {
   return true;
 }
 
-Result<YamlValue> cast(const std::string& text, Type type) {
-  if (type == Type::number) {
-    auto value = parse_yaml(text);
-    if (value && value->is_number()) return value;
-    return invalid("strconv.Atoi: parsing " + in_quotes(text) + ": invalid syntax");
-  }
-  const std::string word = lower(text);
-  if (word == "y" || word == "yes" || word == "true" || word == "on") return YamlValue(true);
-  if (word == "n" || word == "no" || word == "false" || word == "off") return YamlValue(false);
-  return invalid("invalid boolean: " + text);
-}
-
-Result<void> interpolate_text(YamlValue& value, const Path& path, const Environment& environment) {
+Result<void> interpolate_text(YamlValue& value, const Path& path, const Environment& environment,
+                              ComposeSyntax syntax) {
   const std::string before = value.get<std::string>();
   if (before.find('$') == std::string::npos) return {};
-  const auto text = interpolated(before, environment);
+  const auto text = interpolated(before, environment, syntax);
   if (!text)
     return invalid("invalid interpolation format for " + join_text(path, ".") + ": " + text.refusal().text +
                    "; you may need to escape any $ with another $");
   value = *text;
   const auto typed = std::ranges::find_if(kTyped, [&](const Typed& each) { return matches(each.path, path); });
-  if (typed == kTyped.end()) return {};
-  auto as_type = cast(*text, typed->type);
+  if (typed == kTyped.end() || syntax != ComposeSyntax::docker) return {};
+  auto as_type = typed->type == Type::number ? number_in_text(*text) : flag_in_text(*text);
   if (!as_type)
     return invalid("error while interpolating " + join_text(path, ".") +
                    ": failed to cast to expected type: " + as_type.refusal().text);
@@ -194,12 +191,12 @@ Result<void> interpolate_text(YamlValue& value, const Path& path, const Environm
   return {};
 }
 
-Result<void> interpolate(YamlValue& value, Path& path, const Environment& environment) {
-  if (value.is_string()) return interpolate_text(value, path, environment);
+Result<void> interpolate(YamlValue& value, Path& path, const Environment& environment, ComposeSyntax syntax) {
+  if (value.is_string()) return interpolate_text(value, path, environment, syntax);
   if (!value.is_structured()) return {};
   for (const auto& [key, each] : value.items()) {
     path.push_back(value.is_array() ? "[]" : key);
-    if (auto done = interpolate(each, path, environment); !done) return done;
+    if (auto done = interpolate(each, path, environment, syntax); !done) return done;
     path.pop_back();
   }
   return {};
@@ -207,13 +204,26 @@ Result<void> interpolate(YamlValue& value, Path& path, const Environment& enviro
 
 }  // namespace
 
-Result<std::string> interpolated(const std::string& text, const Environment& environment) {
-  return Substitution{text, environment, false}.run();
+Result<YamlValue> number_in_text(const std::string& text) {
+  auto value = parse_yaml(text);
+  if (value && value->is_number()) return value;
+  return invalid("strconv.Atoi: parsing " + in_quotes(text) + ": invalid syntax");
 }
 
-Result<void> interpolate(YamlValue& document, const Environment& environment) {
+Result<YamlValue> flag_in_text(const std::string& text) {
+  const std::string word = lower(text);
+  if (word == "y" || word == "yes" || word == "true" || word == "on") return YamlValue(true);
+  if (word == "n" || word == "no" || word == "false" || word == "off") return YamlValue(false);
+  return invalid("invalid boolean: " + text);
+}
+
+Result<std::string> interpolated(const std::string& text, const Environment& environment, ComposeSyntax syntax) {
+  return Substitution{text, environment, syntax, 0}.run();
+}
+
+Result<void> interpolate(YamlValue& document, const Environment& environment, ComposeSyntax syntax) {
   Path path;
-  return interpolate(document, path, environment);
+  return interpolate(document, path, environment, syntax);
 }
 
 void escape_variables(YamlValue& document) {

@@ -1,9 +1,7 @@
 // Variables in compose files: $NAME, ${NAME}, ${NAME:-default}, ${NAME-default}, ${NAME:?error}, ${NAME?error}, $$.
 //
-// As in the docker client, $NAME can have a default, too: in "app:$TAG-alpine", "alpine" is the default for TAG; and a
-// default is taken as it is written, with its "$" and "$$". Unlike there, a default in braces may contain balanced
-// braces, ${NAME}, and $NAME if that variable is set. Pure. Errors: invalid, with the value's path. Source: docker/cli
-// cli/compose/{template,interpolation}, cli/compose/loader/interpolate.go.
+// Pure. Errors: invalid, with the value's path. Sources: docker/cli cli/compose/{template,interpolation},
+// cli/compose/loader/interpolate.go; the Compose Specification.
 #pragma once
 #include <string>
 
@@ -13,10 +11,23 @@
 
 namespace skein::cli {
 
-Result<std::string> interpolated(const std::string& text, const Environment& environment);
+enum class ComposeSyntax : unsigned char {
+  // $NAME can have a default, too: in "app:$TAG-alpine", "alpine" is the default for TAG. A default is taken as it is
+  // written, with its "$" and "$$". Unlike in the docker client, a default in braces may contain balanced braces,
+  // ${NAME}, and $NAME if that variable is set.
+  docker,
+  // There are also ${NAME:+other} and ${NAME+other}. A "$" that begins no variable stays.
+  specification,
+};
+
+Result<std::string> interpolated(const std::string& text, const Environment& environment,
+                                 ComposeSyntax syntax = ComposeSyntax::docker);
 // Replaces variables in all texts; converts them where a number or boolean is expected: "replicas: ${COUNT}".
-Result<void> interpolate(YamlValue& document, const Environment& environment);
+Result<void> interpolate(YamlValue& document, const Environment& environment, ComposeSyntax syntax);
 // Escapes "$" in all texts, so that interpolate() returns the same document.
 void escape_variables(YamlValue& document);
+
+Result<YamlValue> number_in_text(const std::string& text);
+Result<YamlValue> flag_in_text(const std::string& text);
 
 }  // namespace skein::cli

@@ -96,19 +96,21 @@ YamlValue plain_value(const std::string& text) {
   return text;
 }
 
+constexpr const char *kOverrideTag = "!override", *kResetTag = "!reset";
 constexpr const char* kBinary = "tag:yaml.org,2002:binary";
 
 YamlValue scalar(const YAML::Node& node) {
   const std::string& tag = node.Tag();
   const bool typed = tag.starts_with(kTag) && tag != "tag:yaml.org,2002:str" && tag != kBinary;
-  return tag == "?" || tag.empty() || typed ? plain_value(node.Scalar()) : YamlValue(node.Scalar());
+  return tag == "?" || tag.empty() || typed || tag == kOverrideTag ? plain_value(node.Scalar())
+                                                                   : YamlValue(node.Scalar());
 }
 
 // ---- documents ----
 
 class Reader {
  public:
-  explicit Reader(std::size_t values_max) : left_{values_max} {}
+  Reader(std::size_t values_max, std::vector<YamlPath>* replaced) : left_{values_max}, replaced_{replaced} {}
 
   Result<YamlValue> read(const YAML::Node& node, std::size_t depth = 0) {
     if (depth > kDepthMax)
@@ -139,6 +141,7 @@ class Reader {
   Result<YamlValue> sequence(const YAML::Node& node, std::size_t depth) {
     YamlValue out = YamlValue::array();
     for (const YAML::Node& each : node) {
+      if (replaced_ != nullptr && each.Tag() == kResetTag) continue;
       auto value = read(each, depth + 1);
       if (!value) return value;
       out.push_back(*std::move(value));
@@ -161,9 +164,13 @@ class Reader {
                                               (key.IsScalar() ? key.Scalar() : std::string{"..."}) + "\"");
       if (out.contains(name.get<std::string>()))
         return invalid_line(line_of(key), fmt::format("mapping key \"{}\" already defined", name.get<std::string>()));
+      path_.push_back(name.get<std::string>());
+      const bool is_reset = replaced_ != nullptr && value.Tag() == kResetTag;
+      if (is_reset || (replaced_ != nullptr && value.Tag() == kOverrideTag)) replaced_->push_back(path_);
       auto read_value = read(value, depth + 1);
       if (!read_value) return read_value;
-      out[name.get<std::string>()] = *std::move(read_value);
+      if (!is_reset) out[path_.back()] = *std::move(read_value);
+      path_.pop_back();
     }
     for (const YAML::Node& each : merged)
       if (auto done = merge(each, depth, out); !done) return done.refusal();
@@ -189,6 +196,8 @@ class Reader {
   }
 
   std::size_t left_;
+  std::vector<YamlPath>* replaced_;
+  YamlPath path_;
 };
 
 // ---- text ----
@@ -280,13 +289,18 @@ std::string hint_for(const std::string& text, std::size_t line) {
 
 }  // namespace
 
-Result<YamlValue> parse_yaml(std::string_view bytes) {
+const YamlValue& mapping_in(const YamlValue& from, const std::string& key) {
+  static const YamlValue kNone = YamlValue::object();
+  return from.is_object() && from.contains(key) && from[key].is_object() ? from[key] : kNone;
+}
+
+Result<YamlValue> parse_yaml(std::string_view bytes, std::vector<YamlPath>* replaced) {
   const auto decoded = decoded_text(bytes);
   if (!decoded) return Refusal{Errc::invalid, "yaml: " + decoded.refusal().text};
   const std::string text = with_line_feeds(*decoded);
   if (auto fine = check_controls(text); !fine) return fine.refusal();
   try {
-    return Reader{text.size() + kAliasedMax}.read(YAML::Load(text));
+    return Reader{text.size() + kAliasedMax, replaced}.read(YAML::Load(text));
   } catch (const YAML::Exception& error) {
     const auto line = static_cast<std::size_t>(error.mark.line) + 1;
     if (error.msg == YAML::ErrorMsg::BAD_FILE)  // yaml-cpp's text for its own limit of nesting

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "events/base/result.h"
 
@@ -18,7 +19,12 @@ inline bool is_empty_text(const YamlValue& value) {
   return value.is_string() && value.get_ref<const std::string&>().empty();
 }
 
-Result<YamlValue> parse_yaml(std::string_view bytes);
+// The part of `from` that is a mapping with this key; else an empty one.
+const YamlValue& mapping_in(const YamlValue& from, const std::string& key);
+
+using YamlPath = std::vector<std::string>;  // keys
+// `replaced` gets the values with Compose's tags !override and !reset. The latter are left out of the result.
+Result<YamlValue> parse_yaml(std::string_view bytes, std::vector<YamlPath>* replaced = nullptr);
 // Quotes texts that would otherwise be parsed as another type.
 std::string to_yaml(const YamlValue& document);
 // Converts a scalar to text like the docker client: 1.10 is "1.1", 1e6 "1e+06", null "<nil>".

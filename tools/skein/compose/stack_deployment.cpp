@@ -223,7 +223,8 @@ Result<void> check_contents(const StackParts& parts, const ClusterAccess& cluste
 
 std::vector<const Service*> services_to_prune(const StackParts& parts, const control::Answer& services) {
   std::vector<const Service*> pruned;
-  const std::set<std::string> kept = names_in_stack(parts, control::SERVICES);
+  std::set<std::string> kept = names_in_stack(parts, control::SERVICES);
+  for (const std::string& name : parts.inactive) kept.insert(parts.name + "_" + name);
   for (const Service& service : services.services())
     if (parts.prune && stack_of(service.spec().labels()) == parts.name && !kept.contains(service.spec().name()))
       pruned.push_back(&service);

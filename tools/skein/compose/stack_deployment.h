@@ -31,7 +31,8 @@ struct StackParts {
   std::vector<NetworkSpec> networks;
   std::vector<StackFile> files;
   std::vector<StackService> services;
-  bool prune = false;  // remove services of the stack that are not in `services`
+  bool prune = false;                      // remove services of the stack that are not in `services`
+  std::vector<std::string> inactive = {};  // services that are neither deployed nor removed
 };
 
 std::string stack_of(const google::protobuf::RepeatedPtrField<Label>& labels);  // empty: none

@@ -3,7 +3,7 @@
 #include <set>
 #include <utility>
 
-#include "events/base/text_file.h"
+#include "tools/skein/compose/compose_objects.h"
 #include "tools/skein/flags/labels.h"
 
 namespace skein::cli {
@@ -36,11 +36,19 @@ NetworkSpec network_of(const Stack& stack, const std::string& key) {
   spec.set_driver(known.value("driver", "overlay"));
   spec.set_internal(known.value("internal", false));
   spec.set_attachable(known.value("attachable", false));
+  spec.set_ipv6(known.value("enable_ipv6", false));
   put_map(section(known, "driver_opts"), *spec.mutable_driver_options());
   put_labels_of(stack, known, *spec.mutable_labels());
   const YamlValue& ipam = section(known, "ipam");
   spec.set_ipam_driver(ipam.value("driver", ""));
-  for (const YamlValue& pool : section(ipam, "config")) spec.add_ipam()->set_subnet(pool.value("subnet", ""));
+  put_map(section(ipam, "options"), *spec.mutable_ipam_options());
+  for (const YamlValue& pool : section(ipam, "config")) {
+    IpamConfig& config = *spec.add_ipam();
+    config.set_subnet(pool.value("subnet", ""));
+    config.set_ip_range(pool.value("ip_range", ""));
+    config.set_gateway(pool.value("gateway", ""));
+    put_map(section(pool, "aux_addresses"), *config.mutable_aux_addresses());
+  }
   return spec;
 }
 
@@ -73,11 +81,9 @@ Result<void> put_files(const Stack& stack, bool secret, StackParts& parts) {
     file.spec.set_driver(described.value("driver", ""));
     put_map(section(described, "driver_opts"), *file.spec.mutable_driver_options());
     put_labels_of(stack, described, *file.spec.mutable_labels());
-    if (described.contains("file")) {
-      auto data = read_bytes(described["file"].get<std::string>());
-      if (!data) return Refusal{Errc::invalid, std::string{kind} + "." + key + ": " + data.refusal().text};
-      file.data = std::move(*data);
-    }
+    auto data = content_of_file(described);
+    if (!data) return Refusal{Errc::invalid, std::string{kind} + "." + key + ": " + data.refusal().text};
+    file.data = std::move(*data);
     parts.files.push_back(std::move(file));
   }
   return {};
