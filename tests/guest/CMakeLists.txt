@@ -15,6 +15,13 @@ foreach(name IN ITEMS confinement_in_guest tunnel_in_guest)
   set_property(TEST ${name} APPEND PROPERTY LABELS guest)
 endforeach()
 
+skein_python_test(debian_13_in_guest ${PROJECT_SOURCE_DIR}/tests/support/cases.py
+                  ${CMAKE_CURRENT_SOURCE_DIR}/debian_13_in_guest.py)
+set_property(TEST debian_13_in_guest APPEND PROPERTY ENVIRONMENT
+             PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/integration:${PROJECT_SOURCE_DIR}/tests/integration/tools)
+set_tests_properties(debian_13_in_guest PROPERTIES TIMEOUT 2400 RUN_SERIAL ON)
+set_property(TEST debian_13_in_guest APPEND PROPERTY LABELS guest)
+
 add_executable(pool_writer pool_writer.cpp)
 target_include_directories(pool_writer PRIVATE ${PROJECT_SOURCE_DIR})
 target_compile_options(pool_writer PRIVATE ${skein_warnings} ${skein_test_flags})
@@ -30,5 +37,5 @@ endforeach()
 
 if(NOT CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")  # the guest is such a machine; counted as skipped
   set_tests_properties(netmesh_in_guest confinement_in_guest tunnel_in_guest power_cut_test guest_pools_test
-                       PROPERTIES DISABLED ON)
+                       debian_13_in_guest PROPERTIES DISABLED ON)
 endif()

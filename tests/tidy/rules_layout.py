@@ -112,7 +112,7 @@ INCLUDE_TABLE = [
     ([CLI + "/build"], CLI_BASE + IMAGES + ["runtime/build", "runtime/containers/files", CLI + "/compose"]),
     ([CLI + "/compose"], CLI_BASE),
     ([CLI + "/lazy_curl"], BASE),
-    ([CLI + "/migrate"], CLI_BASE + CONTAINERS + ["runtime/api/json/containers", CLI + "/rehearsal"]),
+    ([CLI + "/migrate"], CLI_BASE + CONTAINERS + ["runtime/api/json/containers", CLI + "/compose", CLI + "/rehearsal"]),
     ([CLI + "/rehearsal"], CLI_BASE + CONTAINERS + API + [
         "actors/rehearsal", "events/views", "runtime/control", "runtime/event_stream", "runtime/http",
         "runtime/images", "runtime/query"]),

@@ -1,4 +1,4 @@
-"""Compares the references in docs with what the programs print: skeind.md with `skeind --help`, skein.md with
+"""Compares the references in docs with what the programs print: flags.md with `skeind --help`, skein.md with
 the `--help` of every skein command; and the table of calls in calls.md with `skeind operations`. Starts no daemon.
 
 SKEIN_REWRITE=1 brings the flags and the calls up to date instead: a new flag gets the program's own words, which you
@@ -121,12 +121,12 @@ class ReferenceTest(unittest.TestCase):
         wanted = flags(help_of("skeind"))
         self.assertGreater(len(wanted), 10)
         if REWRITE:
-            rewrite_flags(Page("user/skeind.md"), wanted)
-        written = {names: default.replace("`", "") for _, (names, default, _) in Page("user/skeind.md").rows()}
+            rewrite_flags(Page("schema/flags.md"), wanted)
+        written = {names: default.replace("`", "") for _, (names, default, _) in Page("schema/flags.md").rows()}
         self.assertEqual(written, {names: default for names, (default, _) in wanted.items()})
 
     def test_every_flag_of_dockerd_is_documented(self):
-        page = "\n".join(Page("user/skeind.md").lines)
+        page = "\n".join(Page("schema/flags.md").lines)
         for release in ("20.10", "28"):
             path = os.path.join(REPOSITORY, "tests", "data", "dockerd", "flags-%s.txt" % release)
             with open(path, encoding="utf-8") as file:

@@ -12,8 +12,8 @@ set(skein_release_tests
     # other systems: qemu, fresh Debians with systemd, firewalls, Ansible, PostgreSQL, rclone, Node.js, SeaweedFS
     netmesh_in_guest package_test machine_host_test real_firewalls_test automation_test database_test
     real_volume_plugins_test javascript_clients_test s3_backup_test power_cut_test guest_pools_test
-    archive_test debian_13_test traefik_update_test confinement_in_guest newer_haproxy_test first_application_test
-    tunnel_in_guest
+    archive_test debian_13_test traefik_update_test confinement_in_guest foreign_rules_test first_application_test
+    tunnel_in_guest debian_13_in_guest same_as_traefik_test many_hosts_test
     # `skein machine`, of which machine_test stays in the plain check
     machine_tour_test machine_ecs_test tools_skein_ecs_driver_test
     # hundreds of builds, compared with those of dockerd
