@@ -20,10 +20,11 @@ def copy_with_libraries(program: str, system: str, folder: str) -> str:
     libraries = os.path.dirname(loader)
     own = subprocess.check_output(["patchelf", "--print-rpath", program], text=True).strip()
     loaded = subprocess.check_output(["ldd", program], text=True)
-    shutil.copy(re.findall(r"=> (\\S+/libstdc\\S+)", loaded)[0], folder)
+    shutil.copy(re.findall(r"=> (\S+/libstdc\S+)", loaded)[0], folder)
     copy = os.path.join(folder, os.path.basename(program))
     subprocess.run(["patchelf", "--set-interpreter", loader, "--force-rpath", "--set-rpath",
-                    ":".join([folder, own, libraries, libraries.removeprefix(system)]), "--output", copy, program], check=True)
+                    ":".join([folder, own, libraries, libraries.removeprefix(system)]), "--output", copy, program],
+                   check=True)
     os.chmod(copy, 0o755)
     return copy
 

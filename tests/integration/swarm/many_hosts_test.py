@@ -15,12 +15,15 @@ class ManyHostsTest(unittest.TestCase):
         hosts = ["host%d.test" % number for number in range(200)]
         create_site(node, "web", host=",".join(hosts[:100]), port=80, more__host=",".join(hosts[100:]), more__port=80)
         wait_until(lambda: node.skein("certificate", "ls").count(" valid ") == 200, "all certificates", 120)
+        for host in hosts:
+            client.wait_for(node, host, tls=True)
         before = proxy_pid(node)
         os.killpg(before, signal.SIGKILL)
-        wait_until(lambda: proxy_pid(node) != before, "another proxy")
+        started = wait_until(lambda: (pid := proxy_pid(node)) != before and pid, "another proxy")
         for host in hosts[::40]:
             client.wait_for(node, host, tls=True)
-        self.assertEqual(node.log().count("the proxy has ended"), 1)
+        self.assertLessEqual(node.log().count("the proxy has ended"), 1)  # a command may notice the end first
+        self.assertEqual(proxy_pid(node), started)
 
 
 if __name__ == "__main__":

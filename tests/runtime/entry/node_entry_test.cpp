@@ -38,6 +38,7 @@ class RealProxy : public testing::Test {
     entry = std::make_unique<NodeEntry>(root, *requests);
     changes.set_complete(true);
     changes.set_own_address("127.0.0.1");
+    changes.mutable_orders();
     changes.mutable_settings()->set_network_id("ingress");
   }
   void TearDown() override {
