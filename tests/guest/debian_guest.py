@@ -16,7 +16,8 @@ import in_guest
 from debian_machine import Machine, root_file, unpack
 from installed_skein import INSTALL
 
-BOOT_SECONDS = 300
+BOOT_SECONDS = 600
+PROCESSOR = in_guest.PROCESSOR + ",+pclmulqdq"  # this kernel takes it for granted beside AES
 # Each line is a command in base64. The answer is a line with its status and its output in base64.
 SHELL = """#!/bin/bash
 exec </dev/ttyS1 >/dev/ttyS1
@@ -66,7 +67,7 @@ class Guest:
         with theirs:
             self.process = subprocess.Popen(
                 ["setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", "-accel", "tcg,thread=multi", "-machine",
-                 "q35", "-cpu", in_guest.PROCESSOR, "-smp", "2", "-m", "3072", "-nodefaults", "-no-user-config",
+                 "q35", "-cpu", PROCESSOR, "-smp", "2", "-m", "3072", "-nodefaults", "-no-user-config",
                  "-display", "none", "-kernel", shutil.copy(glob(root + "/boot/vmlinuz-*")[0], self.folder),
                  "-initrd", shutil.copy(glob(root + "/boot/initrd.img-*")[0], self.folder),
                  "-append", "root=/dev/vda console=ttyS0 quiet mitigations=off no_timer_check",

@@ -86,7 +86,9 @@ Result<void> parse_variables(std::string_view text, const Environment& environme
   const Environment known = [&](const std::string& name) -> std::optional<std::string> {
     if (std::optional<std::string> value = environment(name)) return value;
     const auto found = into.find(name);
-    if (found == into.end() || (inserted += found->second.size()) > kVariableBytesMax) return std::nullopt;
+    if (found == into.end()) return std::nullopt;
+    inserted += found->second.size();
+    if (inserted > kVariableBytesMax) return std::nullopt;
     return found->second;
   };
   for (std::string_view rest = text; skip_any_of(rest, kAsciiSpaces), !rest.empty();) {

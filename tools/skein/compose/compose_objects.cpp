@@ -168,7 +168,7 @@ Result<void> complete_objects(const ComposeProject& project, YamlValue& document
   for (const std::string_view section : {"networks", "volumes", "secrets", "configs"}) {
     if (!done) break;
     done = each_object(document, std::string{section}, [&](const std::string& name, YamlValue& object) {
-      const Result<void> named = name_external(name, object, warnings);
+      Result<void> named = name_external(name, object, warnings);
       if (!named || section == "networks") return named;
       return section == "volumes" ? check_external_volume(name, object) : complete_file(project, object);
     });

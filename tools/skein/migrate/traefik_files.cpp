@@ -54,7 +54,7 @@ Result<void> add_file_options(const std::string& path, const std::string& text, 
 }
 
 // Dynamic files are Go templates. Nearly all use only {{env "NAME"}}.
-std::string with_service_variables(const Json& service, std::string text) {
+std::string with_service_variables(const Json& service, const std::string& text) {
   static const RE2 kVariable{R"re(\{\{-? *env +["`](\w+)["`] *-?\}\})re"};
   std::string out;
   re2::StringPiece rest{text}, found[2];
