@@ -15,7 +15,6 @@
 
 #include <array>
 #include <cerrno>
-#include <csignal>
 #include <cstring>
 #include <map>
 #include <mutex>
@@ -39,7 +38,7 @@ namespace skein::mesh {
 namespace {
 
 constexpr const char* kNftProcessName = "skein-nftables";
-constexpr timeval kNftAnswerTime{120, 0};
+constexpr timeval kNftAnswerTime{120, 0}, kNftIdleTime{10, 0};
 constexpr int kNftNice = -5;  // as the sweep that waits for it
 
 // A request is the id of a session with two descriptors: its namespace, and a file with the command. The output or the
@@ -84,9 +83,13 @@ bool run_in_library(nft_ctx*& context, int netns, int file) {
   ::unshare(CLONE_NEWNET);
   const UniqueFd home{::open("/proc/thread-self/ns/net", O_RDONLY | O_CLOEXEC)};
   std::map<std::uint64_t, nft_ctx*> contexts;
+  ::setsockopt(connection, SOL_SOCKET, SO_RCVTIMEO, &kNftIdleTime, sizeof kNftIdleTime);
   for (;;) {
     NftRequest request;
-    if (::recvmsg(connection, &request.header, 0) <= 0) ::_exit(0);
+    const ssize_t got = TEMP_FAILURE_RETRY(::recvmsg(connection, &request.header, 0));
+    // After the shutdown, a request is either here already or cannot be sent.
+    if (got < 0 && errno == EAGAIN && ::shutdown(connection, SHUT_RD) == 0) continue;
+    if (got <= 0) ::_exit(0);
     if (const cmsghdr* part = CMSG_FIRSTHDR(&request.header)) {
       NftRequest::Files files{};
       std::memcpy(files.data(), CMSG_DATA(part), sizeof files);
@@ -100,9 +103,12 @@ bool run_in_library(nft_ctx*& context, int netns, int file) {
   }
 }
 
-// Runs before main(), so that every program with a mesh can be that process.
+// Runs before main(), so that every program with a mesh can be that process. It forks, so nobody has to wait for its
+// end.
 [[gnu::constructor(101)]] void become_nft_process(int count, char** arguments) {
-  if (count == 1 && std::string_view{arguments[0]} == kNftProcessName) serve_nft_requests(STDIN_FILENO);
+  if (count != 1 || std::string_view{arguments[0]} != kNftProcessName) return;
+  if (::fork() != 0) ::_exit(0);
+  serve_nft_requests(STDIN_FILENO);
 }
 
 // ---- in its parent ----
@@ -131,10 +137,8 @@ class NftProcess {
     if (send() < 0 && (!start() || send() < 0)) return nft_failure("cannot start its process");
     char has_worked = 0;
     if (TEMP_FAILURE_RETRY(::recv(connection_.get(), &has_worked, 1, 0)) == 1) return has_worked != 0;
-    const int status = end();
-    return Refusal{Errc::unavailable,
-                   fmt::format("nftables: its process has ended with {} {}", WIFSIGNALED(status) ? "signal" : "status",
-                               WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status))};
+    connection_.reset();
+    return Refusal{Errc::unavailable, "nftables: its process has ended"};
   }
 
   void close(std::uint64_t id) {
@@ -143,16 +147,8 @@ class NftProcess {
   }
 
  private:
-  // Returns its status.
-  int end() {
-    int status = 0;
-    if (connection_ && ::kill(pid_, SIGKILL) == 0) TEMP_FAILURE_RETRY(::waitpid(pid_, &status, 0));
-    connection_.reset();
-    return status;
-  }
-
   bool start() {
-    end();
+    connection_.reset();
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0) return false;
     UniqueFd ours{ends[0]};
@@ -164,15 +160,18 @@ class NftProcess {
     ::posix_spawn_file_actions_addclosefrom_np(&actions, STDERR_FILENO + 1);
     std::string name = kNftProcessName;
     const std::array<char*, 2> arguments{name.data(), nullptr};
-    errno = ::posix_spawn(&pid_, "/proc/self/exe", &actions, nullptr, arguments.data(), environ);
-    if (errno == 0) connection_ = std::move(ours);
+    pid_t pid = 0;
+    errno = ::posix_spawn(&pid, "/proc/self/exe", &actions, nullptr, arguments.data(), environ);
+    if (errno == 0) {
+      TEMP_FAILURE_RETRY(::waitpid(pid, nullptr, 0));
+      connection_ = std::move(ours);
+    }
     ::posix_spawn_file_actions_destroy(&actions);
     return static_cast<bool>(connection_);
   }
 
   std::mutex mutex_;
   UniqueFd connection_;
-  pid_t pid_ = 0;
   std::uint64_t last_id_ = 0;
 };
 

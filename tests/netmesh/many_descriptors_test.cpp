@@ -2,6 +2,7 @@
 #include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/select.h>
 
@@ -52,6 +53,9 @@ TEST(ManyDescriptors, RulesOfNodeAndTasksStillChange) {
   });
 }
 
+// From the start, so that the process is a child whichever test has started it.
+const bool kAdoptsOrphans = ::prctl(PR_SET_CHILD_SUBREAPER, 1) == 0;
+
 TEST(NftProcess, IsStartedAgainAfterItsEnd) {
   if (const auto why = why_no_lab(); !why.empty()) GTEST_SKIP() << "skipped: " << why;
   in_lab([](Lab& lab) {
@@ -64,7 +68,8 @@ TEST(NftProcess, IsStartedAgainAfterItsEnd) {
       for (const std::string& child : split_items(read_text(thread.path() / "children"), " "))
         if (read_text("/proc/" + child + "/comm") == "skein-nftables\n" && ::kill(std::stoi(child), SIGKILL) == 0)
           ++killed;
-    ASSERT_EQ(killed, 1);
+    ASSERT_TRUE(kAdoptsOrphans);
+    ASSERT_GE(killed, 1);  // with those that ended when they were idle
     EXPECT_NE(before, RuleSet{});
     EXPECT_EQ(*nft->read(), before);
   });

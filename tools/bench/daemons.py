@@ -61,12 +61,13 @@ def start_managers(place: lab.Lab, name: str, count: int) -> list[lab.Daemon]:
 
 
 def memory_and_threads(daemon: lab.Daemon) -> tuple[float, int]:
-    """PSS in MiB, and threads, of the processes in the daemon's network namespace.
+    """PSS in MiB, and threads, of the processes in the daemon's network namespace, and of its process for nftables.
 
     These are the daemon and its helpers (conmon and the network proxy; containerd and its shims), but no containers.
     """
     kib = threads = 0
-    for pid in subprocess.check_output(["ip", "netns", "pids", daemon.netns], text=True).split():
+    pids = subprocess.check_output(["ip", "netns", "pids", daemon.netns], text=True).split()
+    for pid in pids + subprocess.getoutput("pgrep -x skein-nftables").split():
         try:
             with open("/proc/%s/smaps_rollup" % pid, encoding="ascii") as file:
                 kib += sum(int(line.split()[1]) for line in file if line.startswith("Pss:"))

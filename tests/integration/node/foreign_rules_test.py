@@ -1,5 +1,6 @@
 """Rules that a newer nft has written, which Debian 12's libnftables cannot read, do not disturb the daemon."""
 import subprocess
+import time
 import unittest
 
 from lab import Lab, binary, wait_until
@@ -32,6 +33,13 @@ class ForeignRulesTest(unittest.TestCase):
         self.publish(8080)
         self.assertNotIn("its process has ended", self.node.log())
         self.assertIn("set ports", self.nft("list", "ruleset"))
+
+    def test_rules_are_written_after_the_process_for_them_was_idle(self):
+        self.node.start().docker("load", "-i", binary("whoami.tar"))
+        self.publish(8080)
+        time.sleep(11)
+        self.publish(8081)
+        self.assertNotIn("nftables", self.node.log())
 
     def test_a_set_in_its_own_table(self):
         self.node.start().docker("load", "-i", binary("whoami.tar"))
