@@ -59,10 +59,10 @@ class ChangesTest(unittest.TestCase):
 
         parts["networks"]["back"].update(attachable=True)
         parts["volumes"]["data"]["driver_opts"] = {"type": "none", "o": "bind", "device": node.home}
-        services["db"].update(tmpfs=["/tmp"], networks={"back": {"ipv4_address": "10.66.0.7"}})
+        services["db"].update(privileged=True, networks={"back": {"ipv4_address": "10.66.0.7"}})
         node.skein(*self.command("fixed", services, "--plan", **parts), status=2)
         for text in ("network fixed_back differs from the file in attachable,",
-                     "volume fixed_data gets its new driver or options only", "options: ipv4_address, tmpfs"):
+                     "volume fixed_data gets its new driver or options only", "options: ipv4_address, privileged"):
             self.assertIn(text, node.stderr)
         said = node.docker(*self.command("fixed", services, "--detach", **parts))
         self.assertIn("volume fixed_data gets its new driver or options only", said + node.stderr)
