@@ -1,5 +1,6 @@
 #include "runtime/acme/delegated_name.h"
 
+#define HAVE_STDBOOL_H  // otherwise ldns defines `bool` as a macro
 #include <ldns/ldns.h>
 
 #include <cstdlib>
